@@ -257,6 +257,7 @@ def join(
         server: The server's address, such as "http://127.0.0.1:5080", or several addresses of one cluster. If a connection fails, the
             client tries the next address.
         kind: Your model, task, client or algorithm class, if the experiment uses one. Its file must define or import any others.
+            Its options come from the experiment, so pass the site's own values, such as a path, in environment variables.
         client: This client's ID, starting at 0.
         data: This client's samples: a PyTorch Dataset of pairs (x, y), an .npz file with arrays X and y, or a .csv file with a "label" column.
             Omit it for a task or a `Client`, which trains on all of its `data(True)`.
@@ -282,6 +283,8 @@ def join(
     Raises:
         RuntimeError: The server rejected the client, or the experiment did not complete. The message contains the reason.
     """
+    from ._plugin import site_options     # keeps `import starling` small
+
     line = [*server_options(server, token_file), "--client-id", str(client), "--state", os.fspath(state)]
     if experiment:
         line += ["--experiment", experiment]
@@ -296,7 +299,8 @@ def join(
     definitions.plain("kind", kind)
     with definitions.plug_in() as program, _stored("--data", data) as samples_option, _stored("--test-data", test_data) as test_option:
         output: List[str] = []
-        command.call(["join", *program, *samples_option, *test_option, *line], output.append, definitions.environment)
+        variables = {**definitions.environment, site_options.VARIABLE: site_options.describe(kind)}
+        command.call(["join", *program, *samples_option, *test_option, *line], output.append, variables)
     if dry_run:
         return "".join(output)
     words = "".join(output).split()

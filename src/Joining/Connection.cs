@@ -22,6 +22,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     private int _steps;
     private ModelDownload? _finalModel;
     private InputException? _refusal;
+    private CancellationToken _userCancellation;
 
     /// <summary>The path of the final model, once it has been received.</summary>
     public string? FinalModelFile { get; private set; }
@@ -41,6 +42,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     /// <exception cref="RpcException">The connection is broken, or the server rejects the client.</exception>
     public async Task<Finished?> Run(Uri server, CancellationToken cancellation)
     {
+        _userCancellation = cancellation;
         using var channel = ServerChannel.Open(server);
         Metadata headers = request.Token is { } token ? [new("authorization", $"Bearer {token}")] : [];
         using var disconnect = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -212,8 +214,11 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
                 return;
             }
 
+            cancellation.ThrowIfCancellationRequested();
             CountSteps(0);
-            var step = work.Do(order, CountSteps, cancellation);
+
+            // A private update is charged in advance, so it is finished and stored. A retry of the round then costs nothing.
+            var step = work.Do(order, CountSteps, work.IsPrivate ? _userCancellation : cancellation);
             if (!cancellation.IsCancellationRequested)
                 Reply(order, step);
         }

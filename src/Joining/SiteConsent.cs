@@ -40,7 +40,7 @@ internal sealed class SiteConsent
     /// <summary>After <see cref="Approve"/>, the holder of the training rows if the site has a privacy rule; otherwise null.</summary>
     public PrivateSite? Private { get; private set; }
 
-    /// <exception cref="InputException">The request's file of rules is invalid.</exception>
+    /// <exception cref="InputException">The request's file of rules is invalid, or does not lead to the site's ledger.</exception>
     public static SitePolicy? ReadPolicy(JoinRequest request)
     {
         var policy = request.AllowFile is { } path ? SitePolicy.Read(path, request.Catalogue) : null;
@@ -49,6 +49,7 @@ internal sealed class SiteConsent
             throw new InputException("--allow: a rule on columns needs a table; give one with --data, or remove the rule.");
         if (policy is { Privacy: not null })
             CheckPrivateOptions(request);
+        new LedgerGuard(request.StateFolder, request.Report).Check(policy?.Privacy, isDryRun: request.DryRun is not null);
         return policy;
     }
 

@@ -8,10 +8,10 @@ lint() (
     studies/papers/*.sh studies/papers/*/*.sh || code=1
   tests/lint-javascript.sh || code=1
   mypy --strict tools/docs tests/runner || code=1
-  mypy --strict --disable-error-code import studies/papers/*.py || code=1
+  mypy --strict --disable-error-code import studies/papers/*.py examples/clients/loop/*.py || code=1
   cd python || exit
   mypy --python-executable /usr/bin/python3 || code=1
-  flake8 . ../tools/docs ../tests/{coverage,forking,runner} ../examples/{python,lora,tasks,hospitals} ../studies ../bench/{commands,steps.py,gossip.py,gpt.py,modules.py,module_variants.py,resnet.py,tables.py,task.py,published/diloco_measured.py} || code=1
+  flake8 . ../tools/docs ../tests/{coverage,forking,runner} ../examples/{python,lora,tasks,hospitals,clients/loop} ../studies ../bench/{commands,steps.py,gossip.py,gpt.py,modules.py,module_variants.py,resnet.py,tables.py,task.py,published/diloco_measured.py} || code=1
   exit $code
 )
 

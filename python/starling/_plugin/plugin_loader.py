@@ -28,7 +28,7 @@ from ..client import Client
 from ..components import Compressor, Participation, Topology
 from ..gossip import Gossip
 from ..task import Task, Workload, require_module
-from . import script_values
+from . import script_values, site_options
 from .ignored_methods import find_ignored_methods
 from .packages import find_package
 from .signatures import describe_algorithm, describe_component, describe_gossip
@@ -84,11 +84,11 @@ class Program:
 
     def module(self, kind: str, values: Dict[str, Any], told: Dict[str, Any]) -> nn.Module:
         """Create the model named `kind` from its options and what the data say."""
-        return create_module(self.definition(kind), kind, self._expand_paths(values), told)
+        return create_module(self.definition(kind), kind, self._prepare_options(kind, values), told)
 
     def task(self, kind: str, values: Dict[str, Any]) -> Any:
         """Create the task, client or component named `kind`, and set its options."""
-        return options.with_attributes(self.definition(kind), self._expand_paths(values))
+        return options.with_attributes(self.definition(kind), self._prepare_options(kind, values))
 
     def has_clients(self) -> bool:
         """Whether the plug-in has a `starling.Client`."""
@@ -96,7 +96,7 @@ class Program:
 
     def algorithm(self, kind: str, values: Dict[str, Any]) -> Algorithm:
         """Create the algorithm named `kind`, and set its options."""
-        algorithm: Algorithm = create_with_options(self.definition(kind), self._expand_paths(values))
+        algorithm: Algorithm = create_with_options(self.definition(kind), self._prepare_options(kind, values))
         return algorithm
 
     def samples(self, kind: str, values: Dict[str, Any]) -> Tuple[Any, Optional[Any]]:
@@ -148,6 +148,11 @@ class Program:
         with cache_cells(self.sources.read(self.path)) as cells:
             return format_traceback(
                 failure, self.path.name, lambda file: str(file) in cells or self._is_own(file), lambda file: cells.get(file) or self._name(file))
+
+    def _prepare_options(self, kind: str, values: Dict[str, Any]) -> Dict[str, Any]:
+        expanded: Dict[str, Any] = self._expand_paths(values)
+        site_options.compare(kind, self.definition(kind), expanded)
+        return expanded
 
     def _expand_paths(self, values: Dict[str, Any]) -> Dict[str, Any]:
         return project_paths.expand_paths(values, self._working, self.path)

@@ -26,13 +26,15 @@ from ..algorithm import Algorithm
 from ..components import Compressor, Participation, Topology
 from ..gossip import Gossip
 from ..task import Workload
+from . import site_options
 
 VARIABLE = "STARLING_SCRIPT_VALUES"
 
-_REMEDY = (
-    "because workers import the file without its command-line arguments and its main block; declare an option, such as "
-    '`rate: float = 0.1` in the class, and pass its value to starling.run, as in model={"kind": Work, "rate": args.rate}'
+_CAUSE = "because workers import the file without its command-line arguments and its main block"
+_RUN_REMEDY = (
+    'declare an option, such as `rate: float = 0.1` in the class, and pass its value to starling.run, as in model={"kind": Work, "rate": args.rate}'
 )
+_JOIN_REMEDY = "set an environment variable such as SITE_DATA before starling.join, and read it from os.environ in the method"
 
 # The order of a set differs between processes, a method may belong to a global generator, and the rest is compared by variable.
 _OPAQUE = (set, frozenset, BuiltinMethodType, MethodType, type, ModuleType)
@@ -61,10 +63,11 @@ def compare(namespace: Mapping[str, Any]) -> None:
             raise ValueError(f"the script passes {name} of {Path(file).name}, which the plug-in lacks; import it there, or remove plug_in")
     values = _collect_values({name: namespace.get(name) for name in script["definitions"]})
     different = [found for key, found in values.items() if script["checksums"].get(key) not in (None, fingerprint(found.value, opaque=_OPAQUE))]
+    remedy = f"{_CAUSE}; {_JOIN_REMEDY if site_options.VARIABLE in os.environ else _RUN_REMEDY}"
     if settings := [found.label for found in different if _is_setting(found)]:
-        raise ValueError(f"{notes.list_names(settings)}: the run would not use the script's value, {_REMEDY}")
+        raise ValueError(f"{notes.list_names(settings)}: the run would not use the script's value, {remedy}")
     if different:
-        print(f"note: {notes.list_names([found.label for found in different])}: the run does not use the script's value, {_REMEDY}.", file=sys.stderr)
+        print(f"note: {notes.list_names([found.label for found in different])}: the run does not use the script's value, {remedy}.", file=sys.stderr)
 
 
 def _is_defined_in(definition: Any, file: str) -> bool:
@@ -89,7 +92,7 @@ def _list_variables(references: References) -> Iterator[_Value]:
         if name in namespace and name not in references.assigned_globals and not isinstance(namespace[name], FunctionType):
             yield _Value(name, namespace[name], namespace, name)
     for kind in references.classes:
-        # starling.run sends the current values of options.
+        # starling.run sends the current values of options. For starling.join, site_options checks them.
         sent = []
         if issubclass(kind, (Workload, Algorithm, Gossip, Compressor, Participation, Topology)):
             with suppress(TypeError):

@@ -54,7 +54,13 @@ internal sealed class RdpAccountant(double q, double sigma, int period = 1)
                 $"target_epsilon: no amount of noise can guarantee {target} with delta {delta}; use a value greater than {least:0.####}.");
         }
 
-        bool IsEnough(long grains) => new RdpAccountant(q, grains * Grain, period).After(steps, delta, differences).Epsilon <= target;
+        return FindSmallestNoise(noise => new RdpAccountant(q, noise, period).After(steps, delta, differences).Epsilon <= target);
+    }
+
+    /// <summary>Returns the smallest multiple of 10⁻⁴ that is enough noise. There must be one.</summary>
+    public static double FindSmallestNoise(Predicate<double> isEnough)
+    {
+        bool IsEnough(long grains) => isEnough(grains * Grain);
         long low = 0, high = 1;
         while (!IsEnough(high))
             (low, high) = (high, high * 2);

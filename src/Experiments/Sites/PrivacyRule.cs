@@ -5,10 +5,14 @@ namespace Starling.Experiments.Sites;
 internal sealed record PrivacyRule(double Epsilon, double Delta, int Samples)
 {
     public const string Key = "privacy";
+    public const string LedgerKey = "ledger";
 
     private const double MinEpsilon = 0.1;
     private const double MaxEpsilon = 1000;
     private const double MinDelta = 1e-12;
+
+    /// <summary>The full path of the ledger without links, or null for that of the state directory.</summary>
+    public string? Ledger { get; init; }
 
     /// <summary>Returns the rule, or null after adding an error.</summary>
     /// <param name="values">The entries of its mapping, with NaN for a value that is not a number.</param>
@@ -22,8 +26,8 @@ internal sealed record PrivacyRule(double Epsilon, double Delta, int Samples)
 
     private static string? FindProblem(Dictionary<string, double> values)
     {
-        if (!values.Keys.ToHashSet().SetEquals(["epsilon", "delta", "samples"]))
-            return "give exactly these three keys";
+        if (!values.Keys.Except([LedgerKey]).ToHashSet().SetEquals(["epsilon", "delta", "samples"]))
+            return $"apart from {LedgerKey}, give exactly these three keys";
         if (values["epsilon"] is not (>= MinEpsilon and <= MaxEpsilon))
             return $"epsilon must be a number from {MinEpsilon} to {MaxEpsilon}";
         if (values["samples"] is not (>= 1 and <= int.MaxValue) || !double.IsInteger(values["samples"]))

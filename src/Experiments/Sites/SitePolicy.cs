@@ -10,8 +10,13 @@ internal sealed class SitePolicy
     private readonly Dictionary<string, Rule> _rules = [];
     private readonly ErrorList _errors = new();
     private readonly HashSet<string> _keys;
+    private readonly string _folder;
 
-    private SitePolicy(Catalogue catalogue) => _keys = [.. ListKeys(ExperimentSchema.Root(catalogue), 1), OfferedExperiment.StatisticsKey];
+    private SitePolicy(string path, Catalogue catalogue)
+    {
+        _keys = [.. ListKeys(ExperimentSchema.Root(catalogue), 1), OfferedExperiment.StatisticsKey];
+        _folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
+    }
 
     /// <summary>The budget that the site enforces, or null.</summary>
     public PrivacyRule? Privacy { get; private set; }
@@ -25,7 +30,7 @@ internal sealed class SitePolicy
         var text = InputFile.Read(path, file => file.Length <= ExperimentFile.MaxBytes
             ? TextFile.Read(path, file, TextRules.Utf8, reader => reader.ReadToEnd())
             : throw new InputException($"--allow: {path} has more than {ExperimentFile.MaxBytes} bytes; name a file of rules."));
-        var policy = new SitePolicy(catalogue);
+        var policy = new SitePolicy(path, catalogue);
         if (YamlReader.Read(text, line => new(path, (int)line), policy._errors) is MapNode rules)
             policy.AddRules("", rules);
         if (!policy._errors.IsEmpty)
@@ -111,7 +116,7 @@ internal sealed class SitePolicy
         {
             var key = prefix + name;
             if (key == PrivacyRule.Key)
-                Privacy = PrivacyRule.Parse(ParseNumbers(value), place, _errors);
+                AddPrivacyRule(place, value);
             else if (_keys.Contains(key))
                 AddRule(key, place, value);
             else if (_keys.FirstOrDefault(known => known.StartsWith($"{key}.", StringComparison.Ordinal)) is not { } inner)
@@ -120,6 +125,20 @@ internal sealed class SitePolicy
                 AddRules($"{key}.", section);
             else
                 _errors.Add(place, key, $"this is a section; name one of its keys, such as {inner}");
+        }
+    }
+
+    private void AddPrivacyRule(Place place, Node value)
+    {
+        Privacy = PrivacyRule.Parse(ParseNumbers(value), place, _errors);
+        if (Privacy is null)
+            return;
+        foreach (var entry in ((MapNode)value).Entries.Where(entry => entry.Key == PrivacyRule.LedgerKey))
+        {
+            if (entry.Value is ScalarNode { Text: not ("" or "null" or ['~', ..]) } file && !file.Text.Contains('\0'))
+                Privacy = Privacy with { Ledger = RealPath.Resolve(Path.Combine(_folder, file.Text)) };
+            else
+                _errors.Add(place, $"{PrivacyRule.Key}.{entry.Key}", "expected a file's path without ~, such as privacy-ledger");
         }
     }
 

@@ -7,6 +7,8 @@ namespace Starling.Joining.Privacy;
 /// <param name="Samples">The public number of rows, at least B.</param>
 internal sealed record NoisySteps(int Count, int BatchSize, int Samples, double Clip, double NoiseMultiplier)
 {
+    public const double MaxNumber = 1000;
+
     private const int MaxSteps = 10_000;
 
     // These are far above the rounding errors of the accountant, which could otherwise make a tiny charge negative.
@@ -32,7 +34,8 @@ internal sealed record NoisySteps(int Count, int BatchSize, int Samples, double 
         return Count * ((Math.Max(0, step) * (1 + RelativeMargin)) + AbsoluteMargin);
     }
 
-    private static double ReadNumber(OptionValues privacy, string key) => privacy.NumberOrNull(key) is >= 0.001 and <= 1000 and var value
-        ? value
-        : throw new PrivacyRefusal($"local.privacy.{key}", "have it set to a number from 0.001 to 1000");
+    private static double ReadNumber(OptionValues privacy, string key) =>
+        privacy.NumberOrNull(key) is >= 0.001 and <= MaxNumber and var value
+            ? value
+            : throw new PrivacyRefusal($"local.privacy.{key}", $"have it set to a number from 0.001 to {MaxNumber}");
 }

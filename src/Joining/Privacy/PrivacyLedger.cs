@@ -6,7 +6,7 @@ using Starling.Algorithms.Privacy;
 namespace Starling.Joining.Privacy;
 
 /// <summary>
-/// The Rényi divergence that all experiments have used, in one file of the state directory. The server may choose each experiment after
+/// The Rényi divergence that all experiments have used, in one file. The server may choose each experiment after
 /// seeing earlier updates. Stopping at a budget is then valid only for an order that was fixed in advance (Feldman and Zrnic, "Individual
 /// privacy accounting via a Rényi filter", NeurIPS 2021).
 /// </summary>
@@ -17,7 +17,11 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
     private const string Magic = "starling-privacy-ledger-1\n";
     private const int MaxBytes = 1024;
 
-    public string FilePath { get; } = Path.GetFullPath(Path.Combine(folder, FileName));
+    // Earlier versions call a divergence of 0 damaged. Every real charge is far greater than this.
+    private const double NothingSpent = 1e-300;
+
+    /// <summary>The file that the rule names, or else that of the state directory.</summary>
+    public string FilePath { get; } = rule.Ledger ?? Path.GetFullPath(Path.Combine(folder, FileName));
 
     /// <summary>Returns the ε that is spent after some further updates.</summary>
     /// <exception cref="PrivacyRefusal">The ledger cannot be read.</exception>
@@ -29,24 +33,54 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
     public double Charge(NoisySteps steps) => Guard(() =>
     {
         using var held = AcquireLock();
-        var total = Read().Add(steps, updates: 1);
-        RequireBudget(ToEpsilon(total));
-        AtomicFile.Write(FilePath, total.Format());
-        DiskFlush.FlushFiles([FilePath], root: Path.GetDirectoryName(FilePath)!);
+        var total = AddWithinBudget(Read(), steps, updates: 1);
+        Write(total);
         return ToEpsilon(total);
     });
 
-    /// <exception cref="PrivacyRefusal">The value exceeds the budget, or is NaN.</exception>
-    public void RequireBudget(double epsilon)
+    /// <exception cref="PrivacyRefusal">The updates do not fit the budget, or the ledger cannot be read.</exception>
+    public void RequireBudget(NoisySteps steps, int updates) => Guard(() => AddWithinBudget(Read(), steps, updates));
+
+    /// <summary>Writes a ledger with nothing spent, unless the file exists.</summary>
+    /// <returns>Whether it was written.</returns>
+    /// <exception cref="PrivacyRefusal">The ledger cannot be written.</exception>
+    public bool TryCreate() => Guard(() =>
     {
-        if (epsilon <= rule.Epsilon)
-            return;
-        throw new PrivacyRefusal(
-            "epsilon",
-            $"it would reach {FormatEpsilon(epsilon)}, but the budget is {rule.Epsilon}; have it use more noise or fewer steps");
-    }
+        Directory.CreateDirectory(Path.GetDirectoryName(FilePath)!);
+        using var held = AcquireLock();
+        if (Path.Exists(FilePath))
+            return false;
+        Write(new(ChooseOrder(), NothingSpent));
+        return true;
+    });
 
     public static string FormatEpsilon(double epsilon) => (Math.Ceiling(1000 * epsilon) / 1000).ToString(CultureInfo.InvariantCulture);
+
+    private Total AddWithinBudget(Total spent, NoisySteps steps, int updates)
+    {
+        var total = spent.Add(steps, updates);
+        if (ToEpsilon(total) <= rule.Epsilon)
+            return total;
+        throw new PrivacyRefusal(
+            "epsilon",
+            $"it would reach {FormatEpsilon(ToEpsilon(total))}, but the budget is {rule.Epsilon}; {SuggestNoise(spent, steps, updates)}");
+    }
+
+    private string SuggestNoise(Total spent, NoisySteps steps, int updates)
+    {
+        if (!IsEnough(NoisySteps.MaxNumber))
+            return "no noise_multiplier makes these steps fit";
+        var noise = Math.Round((decimal)RdpAccountant.FindSmallestNoise(IsEnough), 3, MidpointRounding.ToPositiveInfinity);
+        return FormattableString.Invariant($"have it use a noise_multiplier of at least {noise}, or fewer steps");
+
+        bool IsEnough(double multiplier) => ToEpsilon(spent.Add(steps with { NoiseMultiplier = multiplier }, updates)) <= rule.Epsilon;
+    }
+
+    private void Write(Total total)
+    {
+        AtomicFile.Write(FilePath, total.Format());
+        DiskFlush.FlushFiles([FilePath], root: Path.GetDirectoryName(FilePath)!);
+    }
 
     private double ToEpsilon(Total total) => total.Divergence == 0 ? 0 : RdpAccountant.Convert(total.Order, total.Divergence, rule.Delta);
 
@@ -62,15 +96,20 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
             using var file = SharedFile.OpenRead(FilePath);
             bytes = bytes[..file.ReadAtLeast(bytes, MaxBytes, throwOnEndOfStream: false)];
         }
-        catch (FileNotFoundException)
+        catch (FileNotFoundException) when (rule.Ledger is null)
         {
             return new(ChooseOrder(), 0);
+        }
+        catch (FileNotFoundException)
+        {
+            throw RejectLedger("it is missing, so the spent budget is unknown; restore a copy from after the last update");
         }
 
         if (SealedFormat.IsNewer(Magic, bytes))
             throw RejectLedger("a newer version of Starling wrote it; join with that version");
-        return Total.Parse(Encoding.ASCII.GetString(bytes))
+        var total = Total.Parse(Encoding.ASCII.GetString(bytes))
             ?? throw RejectLedger("it is damaged, so the spent budget is unknown; restore a copy from after the last update");
+        return total.Divergence == NothingSpent ? new(ChooseOrder(), 0) : total;
     }
 
     // Some file systems ignore locks. Two processes could then overwrite each other's charges.
@@ -92,10 +131,10 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
         }
 
         held.Dispose();
-        throw RejectLedger("file locks have no effect here; put --state on a local disk");
+        throw RejectLedger("file locks have no effect here; put its directory on a local disk");
     }
 
-    private double Guard(Func<double> access)
+    private T Guard<T>(Func<T> access)
     {
         try
         {

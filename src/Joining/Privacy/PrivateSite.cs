@@ -27,9 +27,10 @@ internal sealed class PrivateSite
         var planned = _ledger.PredictEpsilon(_steps, remaining);
         options.Report($"{(_spent == 0 ? "new privacy ledger" : "privacy ledger")}: {_ledger.FilePath}");
         options.Report($"{DescribeSpent()}; the remaining rounds ({remaining}) would raise it to {PrivacyLedger.FormatEpsilon(planned)}");
-        _ledger.RequireBudget(planned);
+        _ledger.RequireBudget(_steps, remaining);
         _encoding = new(offer);
         _rows = new PrivateFile(options.DataFile, _encoding, options.Report).ReadRows();
+        ReportSize(options);
     }
 
     /// <summary>The number of steps of each update.</summary>
@@ -69,6 +70,15 @@ internal sealed class PrivateSite
     public string DescribeSpent() =>
         $"privacy: epsilon {PrivacyLedger.FormatEpsilon(_spent)} of {_rule.Epsilon} is spent, with delta {_rule.Delta:0.###e0}";
 
+    // A refusal would tell the server about the size.
+    private void ReportSize(PrivateOptions options)
+    {
+        options.Report($"{options.DataFile} has {_rows.Count} rows, and the privacy rule has samples: {_rule.Samples}");
+        var ratio = (double)_rows.Count / _rule.Samples;
+        if (ratio is > 2 or (> 0 and < 0.5))
+            options.Report($"warning: this scales each step by {ratio:0.####}; set samples to a round number near the number of rows.");
+    }
+
     private static void CheckExperiment(Welcome welcome, OfferedExperiment offer)
     {
         if (offer.Statistics is { } statistics)
@@ -82,6 +92,6 @@ internal sealed class PrivateSite
 }
 
 /// <summary>The options of <c>starling join</c> that a private site uses.</summary>
-/// <param name="State">The directory of the ledger.</param>
+/// <param name="State">The directory of the ledger, unless the rule names one.</param>
 /// <param name="Report">Receives lines for the site's user.</param>
 internal sealed record PrivateOptions(int Client, string DataFile, string State, Action<string> Report);

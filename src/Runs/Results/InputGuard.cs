@@ -9,8 +9,6 @@ namespace Starling.Runs.Results;
 /// <param name="inputs">The paths, as the user wrote them.</param>
 internal sealed class InputGuard(IEnumerable<string> inputs)
 {
-    private const int MaxLinks = 40;
-
     private static readonly StringComparison _comparison =
         OperatingSystem.IsWindows() || OperatingSystem.IsMacOS() ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
 
@@ -44,9 +42,9 @@ internal sealed class InputGuard(IEnumerable<string> inputs)
     {
         // No command reads pictures or pages from a directory, so those that Starling wrote there can be written again.
         var isDrawing = Path.GetExtension(output) is ".html" or ".svg";
-        string[] written = [.. new[] { output, AtomicFile.TemporaryOf(output) }.Where(File.Exists).Select(Resolve)];
+        string[] written = [.. new[] { output, AtomicFile.TemporaryOf(output) }.Where(File.Exists).Select(RealPath.Resolve)];
         return written.Length == 0 ? null : _inputs.SelectMany(input => FilesOf(input, isDrawing))
-            .FirstOrDefault(file => Array.Exists(written, path => path.Equals(Resolve(file), _comparison)));
+            .FirstOrDefault(file => Array.Exists(written, path => path.Equals(RealPath.Resolve(file), _comparison)));
     }
 
     /// <summary>Checks the files that a command is about to write.</summary>
@@ -70,33 +68,4 @@ internal sealed class InputGuard(IEnumerable<string> inputs)
         !Directory.Exists(input) ? [input]
         : skipsDirectories ? []
         : Directory.EnumerateFiles(input, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 });
-
-    // .NET resolves a link only at the end of a path. A link's target may contain "..", which applies to the resolved directory.
-    private static string Resolve(string path)
-    {
-        var (resolved, rest) = ("", new Stack<string>());
-        Push(Path.GetFullPath(path));
-        for (var links = 0; rest.TryPop(out var name);)
-        {
-            var next = Path.GetFullPath(Path.Combine(resolved, name));
-            if (links < MaxLinks && new FileInfo(next).LinkTarget is { } target)
-            {
-                links++;
-                Push(target);
-            }
-            else
-                resolved = next;
-        }
-
-        return resolved;
-
-        void Push(string part)
-        {
-            var root = Path.GetPathRoot(part) ?? "";
-            resolved = root.Length > 0 ? root : resolved;
-            var names = part[root.Length..].Split(['/', Path.DirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries);
-            for (var i = names.Length - 1; i >= 0; i--)
-                rest.Push(names[i]);
-        }
-    }
 }

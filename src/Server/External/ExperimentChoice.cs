@@ -8,6 +8,9 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
     /// <summary>An idle follower gets this answer every few seconds, which is not worth a line in the log.</summary>
     public const string NothingToFollow = "No experiment is waiting for this client.";
 
+    /// <summary>The same for an idle client that does not follow.</summary>
+    public const string NothingToJoin = "No experiment is waiting for clients.";
+
     /// <summary>Returns the ID for a client that has named none.</summary>
     /// <exception cref="RpcException">There is no such experiment, or there are several.</exception>
     public string Choose() => hello.Follow ? FindOldest() : OnlyOne();
@@ -36,7 +39,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         return waiting.Count switch
         {
             1 => waiting[0],
-            0 => throw Error(StatusCode.NotFound, "No experiment is waiting for clients."),
+            0 => throw Error(StatusCode.NotFound, NothingToJoin),
             _ => throw Error(
                 StatusCode.FailedPrecondition,
                 $"Several experiments are waiting for clients ({string.Join(", ", waiting)}); specify which one to join."),

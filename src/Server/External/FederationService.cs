@@ -8,6 +8,7 @@ internal sealed class FederationService(
     : Protos.V1.Federation.FederationBase
 {
     private const uint Protocol = 1;
+    private const string ConnectionLost = "The connection was lost.";
     private const string Unloaded = "The server has unloaded the experiment; connect again.";
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
@@ -28,10 +29,10 @@ internal sealed class FederationService(
         // The Hello of a broken connection may be read late, after the client has reconnected; it must not replace the new session.
         context.CancellationToken.ThrowIfCancellationRequested();
         using var session = gateway.Open(slot);
-        using var broken = context.CancellationToken.Register(() => session.End(StatusCode.Cancelled, "The connection was lost."));
+        using var broken = context.CancellationToken.Register(() => session.End(StatusCode.Cancelled, ConnectionLost));
         using var unloaded = slot.Experiment.Unloaded.Register(() => EndIfReloaded(session).Ignore());
         using var streaming = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        Welcome(session, submitter);
+        Welcome(session, hello, submitter);
         var sending = Send(session, responseStream, streaming.Token);
         var receiving = Receive(session, requestStream, streaming.Token);
         var end = await session.Ended;
@@ -76,7 +77,7 @@ internal sealed class FederationService(
                 throw Error(StatusCode.PermissionDenied, $"The token does not belong to client {hello.Client}.");
             return await Find(hello, caller);
         }
-        catch (RpcException e) when (e.Status.Detail != ExperimentChoice.NothingToFollow)
+        catch (RpcException e) when (e.Status.Detail is not (ExperimentChoice.NothingToFollow or ExperimentChoice.NothingToJoin))
         {
             services.Rejections.Add(new(ProblemKind.Hello, e.Status.Detail), context.Method);
             throw;
@@ -172,7 +173,7 @@ internal sealed class FederationService(
 
     private static RpcException Error(StatusCode code, string why) => new(new(code, why));
 
-    private static void Welcome(ClientSession session, string? submitter)
+    private static void Welcome(ClientSession session, Hello hello, string? submitter)
     {
         var slot = session.Slot;
         var (configuration, laterKeys, _) = slot.Experiment.Invitation.Value;
@@ -201,9 +202,17 @@ internal sealed class FederationService(
                 Statistics = slot.Experiment.AwaitedStatistics?.ToRequest(),
                 Metrics = { slot.Setup.SiteMetrics?.Metrics.Select(metric => metric.Name) ?? [] },
                 Submitter = submitter ?? "",
+                Tensors = { hello.WantsTensors ? slot.Setup.Architecture.Layout.Slots.Select(DescribeTensor) : [] },
             },
         });
     }
+
+    private static TensorInfo DescribeTensor(TensorSlot tensor) =>
+        new() { Name = tensor.Name, Shape = { tensor.Shape.Select(size => (uint)size) } };
+
+    /// <summary>Returns what a client may learn of an exception that has ended its stream.</summary>
+    internal static string DescribeLoss(Exception failure) =>
+        failure is IOException ? ConnectionLost : ApiProblem.From(failure)?.Message ?? ConnectionLost;
 
     private static async Task Send(ClientSession session, IServerStreamWriter<ServerMessage> to, CancellationToken cancellation)
     {
@@ -213,11 +222,11 @@ internal sealed class FederationService(
         }
         catch (Exception e)
         {
-            session.End(StatusCode.Cancelled, $"The connection was lost: {e.Message}");
+            session.End(StatusCode.Cancelled, DescribeLoss(e));
         }
     }
 
-    private static async Task Receive(ClientSession session, IAsyncStreamReader<ClientMessage> from, CancellationToken cancellation)
+    private async Task Receive(ClientSession session, IAsyncStreamReader<ClientMessage> from, CancellationToken cancellation)
     {
         try
         {
@@ -233,7 +242,9 @@ internal sealed class FederationService(
         }
         catch (Exception e)
         {
-            session.End(StatusCode.Cancelled, $"The connection was lost: {e.Message}");
+            if (!session.Ended.IsCompleted)
+                log.ClientLeft(session.Slot.Experiment.Id, session.Slot.Client, e.Message);
+            session.End(StatusCode.Cancelled, DescribeLoss(e));
         }
     }
 

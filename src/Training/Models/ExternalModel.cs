@@ -38,7 +38,8 @@ internal static partial class ExternalModel
         if (section is not null && !Indented().IsMatch(section))
         {
             throw new InputException(
-                $"{path}: the metadata entry '{Section}' is not a valid section of an experiment file; submit the experiment again.");
+                $"{path}: the metadata entry '{Section}' is not a valid section of an experiment file; remove the entry, or indent "
+                + "each of its lines by two spaces.");
         }
 
         var model = new Architecture(layout, [.. tensors.Select(StartOf)], "external", () => new ExternalNetwork())

@@ -138,6 +138,13 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         Assert.Equal((JoinEndReason.Refused, true), (none.Reason, none.Message.Contains("No experiment is waiting for clients", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void AClient_LearnsNothingOfAnInternalException()
+    {
+        Assert.StartsWith("Storage or another silo", FederationService.DescribeLoss(new Orleans.Runtime.SiloUnavailableException("S10.0.0.2")));
+        Assert.Equal("The connection was lost.", FederationService.DescribeLoss(new InvalidOperationException("secret")));
+    }
+
     // Which update was there first is history; events.npz has it, and the simulator repeats it with the same samples.
     [Slow]
     [Theory(Timeout = 120_000)]

@@ -25,6 +25,18 @@ public sealed class StoredTestBedTests() : StoredSiteServer("7d30e77a")
     [PostgresFact(Timeout = 240_000)]
     public Task ExperimentsInADatabase_EndInTheirHashes_AndTheLedgerContinues() => FinishExperiments(RestoreDatabase(), "4.372");
 
+    [Fact(Timeout = 240_000)]
+    public async Task TheLedgerContinues_WhenARuleNamesIt()
+    {
+        await using var server = await RunningServer.Start(RestoreFiles());
+        var rules = File.ReadAllText($"{Stored}/experiments/allow.yaml");
+        File.WriteAllText(Folder["named.yaml"], rules.Replace("epsilon:", "ledger: site/privacy-ledger, epsilon:"));
+
+        await FinishPrivateSite(server, "4.274", Folder["named.yaml"]);
+
+        Assert.True(File.Exists(Folder["site/named-ledger"]));
+    }
+
     private async Task FinishExperiments(ServerOptions options, string spent)
     {
         var commits = ReadCommitFiles();
@@ -46,7 +58,7 @@ public sealed class StoredTestBedTests() : StoredSiteServer("7d30e77a")
         TestDataFile = null,
     });
 
-    private async Task FinishPrivateSite(RunningServer server, string spent)
+    private async Task FinishPrivateSite(RunningServer server, string spent, string? rules = null)
     {
         List<string> lines = [];
 
@@ -56,7 +68,7 @@ public sealed class StoredTestBedTests() : StoredSiteServer("7d30e77a")
             StateFolder = Folder["site"],
             DataFile = $"{Stored}/experiments/site-train.csv",
             TestDataFile = $"{Stored}/experiments/site-test.csv",
-            AllowFile = $"{Stored}/experiments/allow.yaml",
+            AllowFile = rules ?? $"{Stored}/experiments/allow.yaml",
             Report = lines.Add,
         });
 

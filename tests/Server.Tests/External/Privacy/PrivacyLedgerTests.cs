@@ -94,5 +94,19 @@ public sealed class PrivacyLedgerTests : IDisposable
         Assert.Contains("a newer version", Assert.Throws<PrivacyRefusal>(() => Open().Charge(_steps)).Message);
     }
 
+    [Fact]
+    public void ARefusal_NamesTheSmallestNoiseThatFits()
+    {
+        var epoch = new NoisySteps(Count: 313, BatchSize: 32, Samples: 10_000, Clip: 1, NoiseMultiplier: 0.712);
+        Assert.Contains("at least 0.837,", Assert.Throws<PrivacyRefusal>(() => Open(3).RequireBudget(epoch, 10)).Message);
+        Assert.Throws<PrivacyRefusal>(() => Open(3).RequireBudget(epoch with { NoiseMultiplier = 0.836 }, 10));
+        Open(3).RequireBudget(epoch with { NoiseMultiplier = 0.837 }, 10);
+
+        // 4.912 − 0.5 is left, and 20 updates cost 40 / σ².
+        Open().Charge(_steps);
+        Assert.Contains("at least 3.011,", Assert.Throws<PrivacyRefusal>(() => Open().RequireBudget(_steps, 20)).Message);
+        Assert.Contains("no noise_multiplier", Assert.Throws<PrivacyRefusal>(() => Open(1).Charge(_steps)).Message);
+    }
+
     private PrivacyLedger Open(double budget = 8) => new(_folder.Path, new(budget, Delta: 1e-5, Samples: 200));
 }

@@ -51,6 +51,41 @@ public sealed class PrivateSiteTests : IAsyncLifetime
     }
 
     [Theory(Timeout = 120_000)]
+    [InlineData(1, "0.50000")]
+    [InlineData(2, "1.00000")]
+    public async Task AReplacedOrder_IsFinishedFirst_AndOnlyAnotherModelIsChargedAgain(float model, string divergence)
+    {
+        var table = Table + string.Concat(Enumerable.Repeat("1,2\n", 498));
+        var site = await Join("one", CreateRequest(table), "local.steps=10000", "local.privacy.noise_multiplier=200");
+        var first = BitConverter.GetBytes(1f);
+        var second = BitConverter.GetBytes(model);
+        await site.Stream.Order(number: 1, round: 1, state: 0, ScriptedStream.BlobOf(first));
+        await site.Stream.Next();
+        await site.Stream.Chunk(ScriptedStream.BlobOf(first), first, 0, first.Length);
+        await Wait.Until(() => File.Exists(Ledger), "the update is charged");
+
+        await site.Stream.Send(new() { Excluded = new() { Order = 1, Reason = "late" } });
+        await site.Stream.Order(number: 2, round: 1, state: 0, ScriptedStream.BlobOf(second));
+        var answer = await site.Stream.Next();
+        if (answer.Reply?.Order == 1)
+            answer = await site.Stream.Next();
+
+        // The site does not even download the next model before it has stored the first update.
+        Assert.True(File.Exists(_folder["state/one-0/1-0-local.step"]));
+        if (answer.Want is not null)
+        {
+            await site.Stream.Chunk(ScriptedStream.BlobOf(second), second, 0, second.Length);
+            answer = await site.Stream.Next();
+        }
+
+        Assert.Equal(2u, answer.Reply!.Order);
+        Assert.Contains($"divergence {divergence}", File.ReadAllText(Ledger));
+        Assert.Contains(_printed, line => line.EndsWith("500 rows, and the privacy rule has samples: 200", StringComparison.Ordinal));
+        Assert.Contains(_printed, line => line.Contains("scales each step by 2.5;"));
+        await Finish(site);
+    }
+
+    [Theory(Timeout = 120_000)]
     [InlineData(null, "it is damaged")]
     [InlineData("privacy-ledger.tmp", "it cannot be used")]
     [InlineData("one-0/1-0-local.step.tmp", "an update cannot be stored")]
