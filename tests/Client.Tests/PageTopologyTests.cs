@@ -116,7 +116,7 @@ public sealed class PageTopologyTests : IDisposable
 
         Assert.Contains("own model, training data of each node", await ReadTextAsync(browser, "accuracy"));
         Assert.Contains("coloured by distance", await ReadTextAsync(browser, "graph"));
-        Assert.Equal(6, (int?)await browser.EvaluateAsync("document.querySelectorAll('[data-view=clients] canvas').length"));
+        Assert.Equal(6, (int?)await browser.EvaluateAsync("document.querySelectorAll('[data-view=clients] [style*=gradient]').length"));
         Assert.Empty(browser.Errors);
     }
 

@@ -2,15 +2,17 @@
 "use strict";
 
 const MAX_CLIENT_ROWS = 200;
-const LABEL_COLOUR = "#3b82f6"; // visible in both themes
+const LABEL_COLOUR = "59 130 246"; // visible in both themes
 
 function clientTableView(run, views, member) {
   const rows = views.client_table ? listClientRows(views.client_table) : listEarlierClientRows(views);
   const columns = listClientColumns(views, member).filter(({ read }) => rows.some(row => (read(row) ?? null) !== null));
   if (columns.length === 1)
     return `An earlier version of Starling recorded this run. Its clients.csv lists the ${member}s.`;
-  const place = element("div", "", { class: "wide", tabindex: 0, role: "region", "aria-label": `Table of ${member}s` });
+  const place = element("div", "", { class: "wide unscrolled", tabindex: 0, role: "region", "aria-label": `Table of ${member}s` });
   place.append(createClientTable(columns, rows));
+  for (const event of ["scroll", "focusin"])
+    place.addEventListener(event, () => place.classList.remove("unscrolled"), { once: true });
   return [place, element("p", describeClientRows(views, rows.length, columns.find(one => one.isAccuracy), member))];
 }
 
@@ -72,14 +74,12 @@ function drawLabelShares({ labels }) {
     return element("td");
   const main = labels.slice(0, 3).filter(({ part }) => part >= labels[0].part / 4);
   const title = main.map(({ name, part }) => `class ${name}: ${percent(Math.round(100 * part))}`).join(", ");
-  const strip = element("canvas", "", { width: labels.length, height: 1, role: "img", "aria-label": title });
-  const context = strip.getContext("2d");
-  context.fillStyle = LABEL_COLOUR;
-  for (const { at, part } of labels) {
-    context.globalAlpha = part / labels[0].part;
-    context.fillRect(at, 0, 1, 1);
-  }
-
+  // A canvas in each row would double the time that the page takes to open.
+  const strip = element("i", "", { role: "img", "aria-label": title });
+  const stops = [];
+  for (const { at, part } of labels)
+    stops[at] = `rgb(${LABEL_COLOUR} / ${part / labels[0].part}) 0 ${100 * (at + 1) / labels.length}%`;
+  strip.style.backgroundImage = `linear-gradient(to right, ${stops.join()})`;
   return element("td", "", { class: "labels", title }, strip, main.map(({ name }) => name).join(", "));
 }
 
