@@ -28,7 +28,7 @@ public sealed partial class NewExperimentTests : IDisposable
         var written = Run(command);
         var text = File.ReadAllText(_folder[$"{name}.yaml"]);
 
-        Assert.Equal((0, $"Created {name}.yaml. Run it with: starling run {name}.yaml\n"), (written.Code, written.Output));
+        Assert.Equal((0, $"Created {name}.yaml, which uses FedAvg. Run it with: starling run {name}.yaml\n"), (written.Code, written.Output));
         Assert.Contains($"starling run {name}.yaml", text, StringComparison.Ordinal);
         var run = Run([.. written.Output.Trim().Split("starling ")[1].Split(' '), "--quiet"]);
         Assert.Equal((0, ""), (run.Code, run.Errors));

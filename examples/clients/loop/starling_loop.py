@@ -51,6 +51,8 @@ def rounds(server: str, client: int, samples: int, token: str = "", experiment: 
                 for message in join(_generate_requests(hello, site.outbox), metadata=headers):
                     yield from site.handle_message(message)
                     site.last_contact = time.monotonic()
+            if not site.is_finished:
+                raise ConnectionError(f"{server} closed the stream before the experiment ended; check the address and any proxy")
         except grpc.RpcError as error:
             is_early = error.code().name == "NOT_FOUND" and not hello.experiment
             if not (is_early or error.code().name in RETRIED) or time.monotonic() - site.last_contact > retry_seconds:

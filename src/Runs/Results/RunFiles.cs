@@ -171,8 +171,8 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         .. observed,
     ]);
 
-    // After a resume or a failover, another process may have made the last evaluation.
-    private void RestoreNodeAccuracies(RunSoFar run)
+    /// <summary>Repeats the last round's evaluation of the nodes if another process has made it, as before a resume.</summary>
+    internal void RestoreNodeAccuracies(RunSoFar run)
     {
         if (run.Records is not [.., { MeanNodeAccuracy: not null, Round: var round }] || run.Models.NodeAccuracies?.Round == round)
             return;

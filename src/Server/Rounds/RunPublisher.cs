@@ -60,6 +60,10 @@ internal static class RunPublisher
         var files = new RunFiles(folder, setup) { Findings = ListFindings(silo.Store, run, submission) };
         var inputs = SiloComparison.ReadInputs(silo.Store, run.Experiment.Id, submission);
         var findings = files.CollectFindings(Observation.Collect(observed), inputs.Warnings);
+
+        // A cancelled experiment must not run its code again, or wait for a GPU.
+        if (setup is { File.Program: null, IsOnHost: true })
+            files.RestoreNodeAccuracies(soFar);
         return new RunDetails(RunFinding.ListTexts(findings), RunViews.From(folder, soFar, timeline)) { Findings = findings };
     });
 

@@ -72,6 +72,6 @@ public sealed class InspectionTests : TableWorkspace
         var run = await Run("clients: 3", sets);
 
         Assert.Contains(Load("clients: 3", sets).Notes, note => note.Contains("count as two nodes"));
-        Assert.Contains(",\"Denver\",\n", File.ReadAllText(Path.Combine(run, "clients.csv")));
+        Assert.Matches(",\"Denver\",[0-9.]+\n", File.ReadAllText(Path.Combine(run, "clients.csv")));
     }
 }

@@ -36,7 +36,7 @@ public sealed class CommandsInTerminalTests : IDisposable
         new("predict runs/an-*/* deploy/client/samples.csv | cut -d, -f1-3", "^label,probability_0"),
         new("report runs/an-*/*", @"^report:\s+runs/"),
         new("run small.yaml --set algorithm.name=dfedsam --set topology.kind=ring", "node"),
-        new("compare runs/an-*/*", $"^{LongName} dfedsam"),
+        new("compare runs/an-*/*", "^dfedsam +[0-9]"),
         new("run small.yaml first.yaml --seeds 2 --set rounds=3 --vary local.learning_rate=0.01,0.02,0.05,0.1,0.2,0.3 --out sweep", "vs small"),
         new("run small.yaml first.yaml --seeds 2 --set rounds=2 --set 'evaluation.metrics=[auc]' --out metrics", "^For other metrics"),
         new("compare metrics --all-notes", "^other metrics +auc"),

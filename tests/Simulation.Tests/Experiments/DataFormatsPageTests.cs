@@ -76,7 +76,8 @@ public sealed partial class DataFormatsPageTests : IDisposable
         Assert.Subset(Names("state.npz").ToHashSet(), state.Names.ToHashSet());
 
         var columns = File.ReadLines(Path.Combine(recorder.Directory, "clients.csv")).First().Split(',');
-        var known = columns.Where(column => !column.StartsWith("class_", StringComparison.Ordinal) || column == "class_0").ToArray();
+        Assert.Equal(algorithm == "dfedavg", columns[^1] == "node_accuracy");
+        var known = columns.Except(["node_accuracy"]).Where(column => !column.StartsWith("class_", StringComparison.Ordinal) || column == "class_0").ToArray();
         var named = Names("clients.csv").Where(name => name is not ("learned_weight" or "width" or "group")).ToArray();
         Assert.Equal(known, named.Take(known.Length));
         Assert.Equal(algorithm == "fedavg", named.Length == known.Length);

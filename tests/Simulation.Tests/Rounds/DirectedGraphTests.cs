@@ -142,6 +142,14 @@ public sealed class DirectedGraphTests : IDisposable
         Assert.StartsWith("No client is available after 2 s, so round 3 cannot start.", failure.Message);
     }
 
+    [Fact]
+    public void ASelfLoop_IsIgnoredWithANote()
+    {
+        var setup = ExperimentSetup.Load(Digits.Of("sgp", Graph("edges", Ring + "2,2\n", true)));
+
+        Assert.Contains(setup.Notes, note => note.Contains("Self-loops are ignored (1)"));
+    }
+
     [Theory]
     [InlineData("dfedavg", "edges", Unbalanced, true, "dfedavg needs weights that sum to 1 at every receiver, but row 0 of W sums to 0.75; use the algorithm sgp")]
     [InlineData("dfedavg", "sequence", Halves, true, "row 0 of W[0] sums to 0.5")]
@@ -150,7 +158,6 @@ public sealed class DirectedGraphTests : IDisposable
     [InlineData("fedavg", "edges", Ring, true, "topology.directed: walk needs edges that go both ways")]
     [InlineData("ad_psgd", "edges", Ring, true, "topology.directed: ad_psgd needs edges that go both ways")]
     [InlineData("sgp", "edges", "0,1\n1,2\n2,3\n3,4\n4,5\n", true, "there is no path from node 1 to node 0")]
-    [InlineData("sgp", "edges", Ring + "2,2\n", true, "connects node 2 to itself")]
     [InlineData("sgp", "sequence", "0,0,1\n1,1,2\n", false, "the union of the 2 graphs is not connected: there is no path from node 0 to node 3")]
     [InlineData("sgp", "sequence", Ring, false, "graph.csv:1: an edge must be a graph number and two node IDs")]
     [InlineData("sgp", "sequence", "0,0,1\n0,1,6\n", false, "graph.csv:2: there is no node 6")]
