@@ -82,7 +82,7 @@ class ScoresProbe:
             return {}
         for key in "labels", "label":
             classes = targets_of(self._piece, key)
-            if classes is not None and classes.tolist() == targets.tolist():
+            if classes is not None and classes.cpu().tolist() == targets.cpu().tolist():
                 return {**traits, "has_targets": True, "target_key": key}
         self.notes.append(
             f"{name} has no test_accuracy, because the targets of its loss are neither the second element of a pair nor the entry label; "

@@ -69,7 +69,8 @@ internal static class RunProgram
 
     /// <summary>Whether an experiment was rejected because it names a type that the catalogue lacks.</summary>
     public static bool NamesUnknownKind(InputException failure) =>
-        failure.Faults.Any(fault => fault.Contains("' is unknown; allowed: ", StringComparison.Ordinal));
+        failure.Faults.Any(fault => fault.Contains("' is unknown", StringComparison.Ordinal)
+            && fault.Contains("; allowed: ", StringComparison.Ordinal));
 
     private static ManifestProgram? Find(RunFolder folder) =>
         RunFolder.Lacks(folder.Manifest) ? null : Manifest.Read(folder.Manifest).Program;
