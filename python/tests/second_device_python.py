@@ -12,8 +12,6 @@ import sys
 sys.argv = sys.argv[1:]
 if os.environ.get("CUDA_VISIBLE_DEVICES") in ("0", "1"):
     sys.path[:0] = [os.path.dirname(os.path.dirname(sys.argv[0])), {tests!r}]
-    # The device makes PyTorch import its compiler, which would leave a directory in TMPDIR.
-    os.environ["TORCHINDUCTOR_CACHE_DIR"] = os.path.join(os.path.dirname(__file__), "compiler-cache")
     import second_device
     exec({code!r})
 runpy.run_path(sys.argv[0], run_name="__main__")

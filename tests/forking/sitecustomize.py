@@ -84,6 +84,8 @@ def serve(listener, path):
     import time
     from contextlib import suppress
 
+    # Importing PyTorch's compiler would otherwise leave a directory in the TMPDIR of the test that has started this server.
+    os.environ.setdefault(IGNORED, os.path.dirname(path))
     skip_teardown()
     forks, used = {}, time.monotonic()
     while os.path.exists(path):
