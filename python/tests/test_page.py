@@ -23,6 +23,16 @@ from smooth import Smooth
 from stream import Stream
 from turns import Turns
 """
+# What "Work on your own method" in studies.md describes, with the files of python.md.
+STUDIES = """
+sed 's/name: Momentum, beta: 0.3/name: dfedavg/' momentum.yaml > dfedavg.yaml
+./starling run momentum.py dfedavg.yaml momentum.yaml --seeds 3 --out runs/momentum-sweep \\
+  --vary topology.kind=ring,complete --vary data.partition.alpha=0.1,10 --measure mean_node_accuracy
+./starling run net.py dfedavg.yaml --seeds 3 --vary topology.kind=ring,complete --out runs/baseline
+cp momentum.yaml first.yaml
+./starling run momentum.py first.yaml --seeds 3 --vary topology.kind=ring,complete --out runs/first
+./starling compare runs/baseline runs/first --vary topology.kind --measure mean_node_accuracy
+"""
 
 
 def shorten(code):
@@ -56,7 +66,7 @@ def examples(folder):
 def test_the_commands_of_the_guide_train_and_sweep(folder):
     blocks = re.findall(r"^```(\w*)\n(.*?)^```", (ROOT / "docs/python.md").read_text(), re.DOTALL | re.MULTILINE)
     environment = {**os.environ, "STARLING_PYTHON": sys.executable, "PYTHONPATH": SEARCH_PATH}
-    for language, code in blocks:
+    for language, code in [*blocks, ("", STUDIES)]:
         if language:
             assert language == "text" or code.startswith("# file: ")
             continue
