@@ -16,6 +16,7 @@ from repository import ROOT, TOOLS, DocumentationError, read_text
 from staging import SOURCE_DIRECTORY, stage_pages
 
 SITE = ROOT / "artifacts/site"
+UNSEARCHED = (f"{SOURCE_DIRECTORY}/", "repository/tests/", "repository/studies/", "repository/bench/")
 
 
 def run_mkdocs(directory: Path) -> None:
@@ -29,10 +30,10 @@ def run_mkdocs(directory: Path) -> None:
 
 
 def exclude_sources_from_search() -> None:
-    """Keep source files from displacing the manual in search results."""
+    """Keep source files, and the pages of tests, studies and benchmarks, from displacing the manual in search results."""
     path = SITE / "search/search_index.json"
     index = json.loads(read_text(path))
-    index["docs"] = [entry for entry in index["docs"] if not entry["location"].startswith(f"{SOURCE_DIRECTORY}/")]
+    index["docs"] = [entry for entry in index["docs"] if not entry["location"].startswith(UNSEARCHED)]
     path.write_text(json.dumps(index), encoding="utf-8")
 
 

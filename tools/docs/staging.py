@@ -11,6 +11,8 @@ from repository import DOCS, ROOT, read_text
 CODE_OR_LINK = re.compile(r"^```.*?^```|`[^`\n]*`|(?<=\]\()(?P<path>[^)\s:#]+)(?=[)#])", re.MULTILINE | re.DOTALL)
 LEADING_COMMENT = re.compile(r"\A<!--.*?-->\s*", re.DOTALL)
 TABLE_ROW = re.compile(r"^\|.*", re.MULTILINE)
+KEY_TABLE = re.compile(r"^\| key \|.*\n(?:\|.*\n)+", re.MULTILINE)
+KIND_ROW = re.compile(r"^\| (`[\w.]+: [^|]*) (?:\| )+?(\(default\) )?\| \| ([^|].*) \|\n", re.MULTILINE)
 COPIED_SUFFIXES = {".png", ".jpg", ".svg", ".pdf", ".zip", ".gz", ".npz", ".csv", ".safetensors"}
 LANGUAGES = {".cs": "csharp", ".py": "python", ".yaml": "yaml", ".yml": "yaml", ".proto": "protobuf", ".js": "javascript", ".sh": "bash"}
 SOURCE_DIRECTORY = "source"
@@ -69,7 +71,16 @@ def _convert_page(page: Path) -> str:
     text = CODE_OR_LINK.sub(lambda match: _rewrite_link(page, match), text)
     # MkDocs drops the # at the end of a heading such as "Extending Starling in C#", unless another one closes the heading.
     text = re.sub(r"^#+ .*C#$", r"\g<0> #", text, flags=re.MULTILINE)
+    text = KEY_TABLE.sub(_separate_kinds, text)
     return TABLE_ROW.sub(_unescape_pipes, text)
+
+
+def _separate_kinds(table: re.Match[str]) -> str:
+    """Give the kinds in a table of keys their own table, because their empty cells would squeeze their descriptions."""
+    rows = [f"| {kind} {default}| {description} |\n" for kind, default, description in KIND_ROW.findall(table[0])]
+    if not rows:
+        return table[0]
+    return "".join(["| kind | description |\n|---|---|\n", *rows, "\n", KIND_ROW.sub("", table[0])])
 
 
 def _rewrite_link(page: Path, match: re.Match[str]) -> str:
