@@ -6,7 +6,7 @@ namespace Starling.Server.Assignments;
 /// </summary>
 internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainFactory grains, ILogger log)
 {
-    private readonly Placement _placement = new(silo.Cluster.Here, keepsRanges: setup.Federated.KeepsClientState);
+    private readonly BlockDivider _divider = new(silo.Cluster.Here, keepsRanges: setup.Federated.KeepsClientState);
     private readonly OtherSilos _others = new(setup.Federated.Sums, silo, grains, log);
     private readonly int _blocks = new Blocks(setup.Clients).Count;
 
@@ -30,9 +30,9 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
 
         // The other silos first: their orders leave before this one's threads take its cores.
         var round = new SharedRound(setup, silo, _others, message, orders, cancellation);
-        var parts = await Task.WhenAll(_placement.Divide(work, silos.Live).GroupBy(branch => branch.Silo)
+        var parts = await Task.WhenAll(_divider.Divide(work, silos.Live).GroupBy(branch => branch.Silo)
             .OrderBy(branches => branches.Key == silo.Cluster.Here)
-            .Select(branches => round.Do(branches.Key, branches, _placement.Pace(branches.Key).SecondsPerMessage)));
+            .Select(branches => round.Do(branches.Key, branches, _divider.Pace(branches.Key).SecondsPerMessage)));
         Array.ForEach(parts, Learn);
         var results = await round.Complete([.. parts.SelectMany(part => part.Results)]);
 
@@ -44,7 +44,7 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
 
     private void Learn(SiloPart part)
     {
-        var pace = _placement.Pace(part.Silo);
+        var pace = _divider.Pace(part.Silo);
         if (part.HasFailed)
             pace.Failed();
         else if (part.Assignments[0] is ({ Branches.Length: > 0 } result, var seconds))

@@ -97,7 +97,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
 
     private Task DeliverOncePerSilo(NeighbourMessage message, IEnumerable<int> receivers, int nodes)
     {
-        if (!RoundSilos.AreSeveral(message.At))
+        if (!RoundSilos.AreSeveral(message.At.Silos))
             return Deliver(message, receivers);
         var silos = new RoundSilos(message.At.Experiment, message.At.Silos, nodes, Silo.Cluster);
         return Task.WhenAll(receivers.GroupBy(silos.FindSiloOfClient).Select(group => group.Key == Silo.Cluster.Here

@@ -15,7 +15,7 @@ internal sealed class QueueGrain(SiloResources silo, IGrainFactory grains) : Gra
     private static readonly TimeSpan _placementDelay = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<string, Submission> _submissions = [];
-    private readonly SiloCapacities _capacities = new(silo, grains);
+    private readonly SiloCapacities _capacities = new(silo.Cluster, silo.Time, grains);
     private readonly SiloPlan _plan = new(silo.Time);
     private HashSet<string> _waitingForGpu = [];
     private long _read;
@@ -61,7 +61,7 @@ internal sealed class QueueGrain(SiloResources silo, IGrainFactory grains) : Gra
 
     private async Task Read()
     {
-        await _capacities.Update();
+        await _capacities.Update(silo.DescribeCapacity());
         var begin = silo.Time.GetTimestamp();
         _plan.Update(_capacities.Known, await Task.Run(ReadLine));
         _read = silo.Time.GetTimestamp();

@@ -7,7 +7,7 @@ namespace Starling.Server.Assignments;
 /// </summary>
 /// <param name="here">The aggregator's silo, which needs no message.</param>
 /// <param name="keepsRanges">Whether a silo always gets a range of blocks, so that few clients move and have their states read.</param>
-internal sealed class Placement(string here, bool keepsRanges)
+internal sealed class BlockDivider(string here, bool keepsRanges)
 {
     private const int Nobody = Branch.Nobody;
 

@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Starling.Server.Tests.Messaging;
+namespace Starling.Server.Tests.Placement;
 
 public sealed class RendezvousTests
 {

@@ -1,7 +1,7 @@
-namespace Starling.Server.Grains;
+namespace Starling.Server.Placement;
 
 /// <summary>Asks each active silo once for its capacity. Not thread-safe.</summary>
-internal sealed class SiloCapacities(SiloResources silo, IGrainFactory grains)
+internal sealed class SiloCapacities(ClusterView cluster, TimeProvider time, IGrainFactory grains)
 {
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
 
@@ -13,11 +13,11 @@ internal sealed class SiloCapacities(SiloResources silo, IGrainFactory grains)
     /// <summary>Whether a silo of an earlier version makes every experiment use all silos. They then count as a single one.</summary>
     public bool AreMerged { get; private set; }
 
-    public async Task Update()
+    /// <param name="own">This silo's capacity.</param>
+    public async Task Update(SiloCapacity own)
     {
-        var addresses = silo.Cluster.Silos;
-        var own = silo.DescribeCapacity();
-        AreMerged = !silo.Cluster.AllKnow(typeof(IPlacementGrain));
+        var addresses = cluster.Silos;
+        AreMerged = !cluster.AllKnow(typeof(IPlacementGrain));
         if (AreMerged)
         {
             _answers.Clear();
@@ -29,7 +29,7 @@ internal sealed class SiloCapacities(SiloResources silo, IGrainFactory grains)
             _answers.Remove(gone);
         Task asking = Task.WhenAll(addresses.Where(MustAsk).Select(address => AskSilo(address, own)));
         asking.Ignore();
-        await Task.WhenAny(asking.WaitAsync(_timeout, silo.Time));
+        await Task.WhenAny(asking.WaitAsync(_timeout, time));
         Known = await Task.WhenAll(_answers.Values.Where(answer => answer.IsCompletedSuccessfully));
     }
 

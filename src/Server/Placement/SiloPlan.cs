@@ -1,4 +1,4 @@
-namespace Starling.Server.Grains;
+namespace Starling.Server.Placement;
 
 /// <summary>
 /// The queue's decisions: which experiments run, and where. Each running experiment has one home silo. Silos that are nobody's home are

@@ -1,4 +1,4 @@
-namespace Starling.Server.Grains;
+namespace Starling.Server.Placement;
 
 /// <summary>A GPU has one Python worker, which runs one plug-in. Different plug-ins take turns in the order of submission.</summary>
 internal static class GpuTurns

@@ -1,6 +1,6 @@
 using Orleans.Runtime.Placement;
 
-namespace Starling.Server.Messaging;
+namespace Starling.Server.Placement;
 
 /// <summary>Places a grain on the silo whose address is the grain's key.</summary>
 [AttributeUsage(AttributeTargets.Class, AllowMultiple = false)]

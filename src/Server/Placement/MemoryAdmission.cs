@@ -1,4 +1,4 @@
-namespace Starling.Server.Grains;
+namespace Starling.Server.Placement;
 
 /// <summary>
 /// Decides whether an experiment fits in one silo's memory beside those that it has. Together they may hold half of it, and the other half

@@ -1,4 +1,4 @@
-namespace Starling.Server.Messaging;
+namespace Starling.Server.Placement;
 
 /// <summary>The queue grain, on silos that give each experiment its own silos. The grain key is 0.</summary>
 [Alias("starling.IPlacementGrain")]

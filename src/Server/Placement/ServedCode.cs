@@ -1,4 +1,4 @@
-namespace Starling.Server.Messaging;
+namespace Starling.Server.Placement;
 
 /// <summary>The plug-ins that a silo can run.</summary>
 /// <param name="CodeHash">The hash of the plug-in that it was started with, or null.</param>

@@ -2,13 +2,13 @@ using Xunit;
 
 namespace Starling.Server.Tests.Assignments;
 
-public sealed class PlacementTests
+public sealed class BlockDividerTests
 {
     private static readonly string[] _two = ["here", "other"];
 
     [Fact]
     public void OneSilo_HasOneBranch() =>
-        Assert.Equal([new(0, 32, "here")], new Placement("here", false).Divide(Equal(32), ["here"]));
+        Assert.Equal([new(0, 32, "here")], new BlockDivider("here", false).Divide(Equal(32), ["here"]));
 
     [Fact]
     public void EqualSilos_GetAHalfEach_AndSendOneSum() =>
@@ -40,14 +40,14 @@ public sealed class PlacementTests
     [Fact]
     public void ARoundThatIsShorterThanItsMessages_StaysHere_AndTheOtherIsTriedEverMoreRarely()
     {
-        var (placement, tried) = (Known(1, 1, 100), new List<int>());
+        var (divider, tried) = (Known(1, 1, 100), new List<int>());
 
         for (var round = 1; round <= 100; round++)
         {
-            if (placement.Divide(Equal(32), _two).Count == 1)
+            if (divider.Divide(Equal(32), _two).Count == 1)
                 continue;
             tried.Add(round);
-            placement.Pace("other").Measured(new(16, 1), 1, 16, 100);
+            divider.Pace("other").Measured(new(16, 1), 1, 16, 100);
         }
 
         Assert.Equal([3, 8, 17, 34, 67], tried);
@@ -56,11 +56,11 @@ public sealed class PlacementTests
     [Fact]
     public void ASiloThatFailed_IsLeftOutForAWhile()
     {
-        var placement = Known(1, 1, 1e-3);
+        var divider = Known(1, 1, 1e-3);
 
-        placement.Pace("other").Failed();
+        divider.Pace("other").Failed();
 
-        Assert.Equal([1, 1, 2], Enumerable.Range(0, 3).Select(_ => placement.Divide(Equal(32), _two).Count));
+        Assert.Equal([1, 1, 2], Enumerable.Range(0, 3).Select(_ => divider.Divide(Equal(32), _two).Count));
     }
 
     // Sums are texts here, which show in which order they were added.
@@ -73,12 +73,12 @@ public sealed class PlacementTests
             Work[] blocks = [.. Enumerable.Range(0, random.Next(1, 33)).Select(_ => random.Next(3) * random.Next(1, 50)).Select(n => new Work(n, n))];
             blocks[random.Next(blocks.Length)] = new(7, 7);
             string[] silos = ["here", .. Enumerable.Range(0, random.Next(6)).Select(number => $"silo {number}")];
-            var placement = new Placement("here", keepsRanges: trial % 2 == 0);
+            var divider = new BlockDivider("here", keepsRanges: trial % 2 == 0);
             foreach (var silo in silos.Where(_ => random.Next(4) > 0))
-                placement.Pace(silo).Measured(new(10, 1), random.Next(1, 4), random.Next(1, 20), random.NextDouble());
+                divider.Pace(silo).Measured(new(10, 1), random.Next(1, 4), random.Next(1, 20), random.NextDouble());
             (int Block, string Sum)[] summed = [.. blocks.Index().Where(block => block.Item.Samples > 0).Select(block => (block.Index, $"{block.Index}"))];
 
-            var branches = placement.Divide(blocks, silos)
+            var branches = divider.Divide(blocks, silos)
                 .Select(branch => Array.FindAll(summed, sum => sum.Block >= branch.First && sum.Block < branch.First + branch.Count));
 
             Assert.Equal(Total(blocks.Length, summed), Total(blocks.Length, [.. branches.Select(sums => (sums[0].Block, Total(blocks.Length, sums)))]));
@@ -98,11 +98,11 @@ public sealed class PlacementTests
     private static Work[] Equal(int blocks) => [.. Enumerable.Repeat(new Work(1, 1), blocks)];
 
     // This silo has one thread, which takes a second for a sample.
-    private static Placement Known(int threads, double speed, double secondsPerMessage, bool keepsRanges = false)
+    private static BlockDivider Known(int threads, double speed, double secondsPerMessage, bool keepsRanges = false)
     {
-        var placement = new Placement("here", keepsRanges);
-        placement.Pace("here").Measured(new(12, 1), 1, 12, 0);
-        placement.Pace("other").Measured(new(12, 1), threads, 12 / speed / threads, secondsPerMessage);
-        return placement;
+        var divider = new BlockDivider("here", keepsRanges);
+        divider.Pace("here").Measured(new(12, 1), 1, 12, 0);
+        divider.Pace("other").Measured(new(12, 1), threads, 12 / speed / threads, secondsPerMessage);
+        return divider;
     }
 }

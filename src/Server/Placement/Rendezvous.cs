@@ -1,4 +1,4 @@
-namespace Starling.Server.Messaging;
+namespace Starling.Server.Placement;
 
 /// <summary>
 /// Rendezvous hashing: each block goes to the silo with the highest score, so that a joining or leaving silo moves only its own blocks.

@@ -1,6 +1,6 @@
 using Orleans.Metadata;
 
-namespace Starling.Server.Messaging;
+namespace Starling.Server.Placement;
 
 /// <summary>This silo's local view of the cluster membership. Reading it needs no network call.</summary>
 internal sealed class ClusterView(

@@ -1,4 +1,4 @@
-namespace Starling.Server.Messaging;
+namespace Starling.Server.Placement;
 
 /// <summary>Finds the silos on which the clients of a round run. Silos with the same view of the cluster agree on them.</summary>
 internal sealed class RoundSilos
@@ -28,8 +28,8 @@ internal sealed class RoundSilos
     public static string? Format(SiloSet? set, ClusterView cluster) =>
         set is not null && cluster.HasSeveralSilos ? string.Join(Separator, set.Addresses) : null;
 
-    /// <summary>Whether a round names more than one silo.</summary>
-    public static bool AreSeveral(RoundAddress round) => round.Silos?.Contains(Separator) == true;
+    /// <summary>Whether a <see cref="RoundAddress.Silos"/> names more than one silo.</summary>
+    public static bool AreSeveral(string? silos) => silos?.Contains(Separator) == true;
 
     /// <summary>Each silo has an equal range of blocks, which keeps most neighbours of a ring or a grid together.</summary>
     public string FindSiloOfBlock(int block)

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
-namespace Starling.Server.Tests.Grains;
+namespace Starling.Server.Tests.Placement;
 
 public sealed class SiloPlanTests
 {
