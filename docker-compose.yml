@@ -9,7 +9,7 @@ x-logging: &logging
   options: { max-size: 10m, max-file: "5" }
 
 x-silo: &silo
-  image: starling/server:${STARLING_VERSION:-0.1.0}
+  image: starling/server:${STARLING_VERSION:-local}
   # Starling's images are built here. The name `starling` on Docker Hub does not belong to this project.
   pull_policy: never
   entrypoint:
@@ -52,7 +52,7 @@ x-silo: &silo
 services:
   # Creates the passwords, certificates and tokens, or imports deploy/secrets. Compose's own `secrets:` must exist before any service runs.
   secrets:
-    image: starling/client:${STARLING_VERSION:-0.1.0}
+    image: starling/client:${STARLING_VERSION:-local}
     pull_policy: never
     # This service has no profile, so it builds the image for `client` and `admin` too.
     build: { context: ., dockerfile: deploy/Dockerfile, target: client }
@@ -143,7 +143,7 @@ services:
 
   # An external client with private samples. It joins deploy/client/experiment.yaml once you submit that experiment.
   client:
-    image: starling/client:${STARLING_VERSION:-0.1.0}
+    image: starling/client:${STARLING_VERSION:-local}
     profiles: [client]
     pull_policy: never
     command: [join, "--server=https://silo-1:5080,https://silo-2:5080", --token-file=/run/secrets/client_token, --client-id=20, --data=/samples/samples.csv, --state=/data]
@@ -168,7 +168,7 @@ services:
   # Runs one command as the administrator and exits: docker compose run --rm admin list
   # It waits up to a minute for either silo, so it works during startup and while one of them is down.
   admin:
-    image: starling/client:${STARLING_VERSION:-0.1.0}
+    image: starling/client:${STARLING_VERSION:-local}
     profiles: [admin]
     pull_policy: never
     working_dir: /starling

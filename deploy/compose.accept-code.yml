@@ -2,7 +2,7 @@
 # Use it instead of compose.python.yml, which serves one fixed plug-in. See docs/cluster.md for details.
 #   STARLING_PLUGIN_DIR=$PWD/project docker compose -f docker-compose.yml -f deploy/compose.accept-code.yml up -d --build
 x-python: &python
-  image: starling/server-python:${STARLING_VERSION:-0.1.0}
+  image: starling/server-python:${STARLING_VERSION:-local}
   working_dir: /plugin
   volumes:
     - type: bind

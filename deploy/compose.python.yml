@@ -2,7 +2,7 @@
 #   export STARLING_PLUGIN_DIR=$PWD/project STARLING_PLUGIN=net.py
 #   docker compose -f docker-compose.yml -f deploy/compose.python.yml up -d --build
 x-python: &python
-  image: starling/server-python:${STARLING_VERSION:-0.1.0}
+  image: starling/server-python:${STARLING_VERSION:-local}
   working_dir: /plugin
   volumes:
     - type: bind

@@ -2,7 +2,7 @@
 #   docker compose -f deploy/compose.single.yml -f deploy/compose.single.gpu.yml up -d --build
 services:
   silo:
-    image: starling/server-python:${STARLING_VERSION:-0.1.0}-cuda
+    image: starling/server-python:${STARLING_VERSION:-local}-cuda
     build:
       target: server-python
       args:

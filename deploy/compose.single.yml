@@ -12,7 +12,7 @@ x-logging: &logging
 # Starling's images are built here, and never pulled. The name `starling` on Docker Hub does not belong to this project.
 services:
   silo:
-    image: starling/server:${STARLING_VERSION:-0.1.0}
+    image: starling/server:${STARLING_VERSION:-local}
     pull_policy: never
     build: { context: .., dockerfile: deploy/Dockerfile, target: server }
     command: [serve, --json, --data=/data, "--urls=http://0.0.0.0:5080,http://0.0.0.0:5081", --insecure, --hosts=silo]
@@ -40,7 +40,7 @@ services:
 
   # Runs one command, such as submit, watch, list or fetch, and exits.
   client:
-    image: starling/client:${STARLING_VERSION:-0.1.0}
+    image: starling/client:${STARLING_VERSION:-local}
     profiles: [client]
     pull_policy: never
     build: { context: .., dockerfile: deploy/Dockerfile, target: client }

@@ -2,12 +2,12 @@
 # Keeps the secrets of docker-compose.yml in deploy/secrets. This is optional: `docker compose up` creates them in a volume.
 # Existing secrets are kept, also those in that volume. Pass additional host names or IP addresses for a new certificate as arguments:
 #   deploy/secrets.sh starling.example 192.0.2.7
-# DOCKER sets the program that runs the client image (default: docker). STARLING_VERSION sets the image's version.
+# DOCKER sets the program that runs the client image (default: docker). STARLING_VERSION sets the image's tag (default: local).
 set -euo pipefail
 
 cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")"
 docker=${DOCKER:-docker}
-image=starling/client:${STARLING_VERSION:-0.1.0}
+image=starling/client:${STARLING_VERSION:-local}
 project=${COMPOSE_PROJECT_NAME:-$(sed -n 's/^COMPOSE_PROJECT_NAME=//p' ../.env 2>/dev/null || true)}
 
 # Git Bash would turn the container's paths into Windows paths. Only the host's path must be one.
