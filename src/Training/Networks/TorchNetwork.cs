@@ -86,6 +86,9 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         Take(x);
         _model.Modes?.StartTraining();
         using var scope = NewDisposeScope();
+
+        // Each thread has its own mode, and the caller's may be within no_grad.
+        using var recording = enable_grad(true);
         var loss = term is null ? _losses.ComputeSum(Outputs(_samples), _samples) : LossWith(term);
         if (!float.IsFinite(loss.item<float>()))
             throw new NotFiniteNumberException("The loss is not finite.");
@@ -112,6 +115,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     {
         Take(x);
         using var scope = NewDisposeScope();
+        using var recording = enable_grad(true);
         return NumbersOf(RunForward(layer, InputsOf(_samples)).Values);
     }
 
@@ -125,6 +129,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         how.Move(_samples.Writable, _samples.Count, random, into =>
         {
             using var scope = NewDisposeScope();
+            using var recording = enable_grad(true);
             var inputs = InputsOf(_samples).detach().requires_grad_(true);
             var loss = _losses.ComputeSum(RunForward(Layer.Outputs, inputs).Outputs, _samples);
             if (!float.IsFinite(loss.item<float>()))
@@ -147,7 +152,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
 
         // Within no_grad, libtorch 2.10 takes another LSTM on the CPU, which is wrong with 16 hidden units. Layer graphs have no LSTM, and
         // modules enable gradients again.
-        using var quiet = _model.Modes is null ? null : no_grad();
+        using var recording = enable_grad(_model.Modes is null);
         if (_isText)
         {
             var scores = MemoryMarshal.Cast<byte, float>(Outputs(samples).detach().to_type(float32).cpu().contiguous().bytes).ToArray();

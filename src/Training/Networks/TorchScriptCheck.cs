@@ -23,6 +23,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     /// <exception cref="InputException">The module is refused.</exception>
     public void Run(int outputs, bool frozenBuffers)
     {
+        using var recording = enable_grad(true);
         using var module = file.Load(samples.device);
         _check.CheckParameters(module, "save a module with trainable layers", "call model.float() before you save it");
         foreach (var parameter in module.parameters())

@@ -27,6 +27,7 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module<Tensor,
     public ModuleTraits Run()
     {
         using var scope = NewDisposeScope();
+        using var gradients = enable_grad(true);
         var buffers = module.named_buffers().Select(pair => StateDict.Export(pair.name, pair.buffer)).ToArray();
         CheckRegistration();
         var evaluation = RunPass(buffers, isTraining: false);
@@ -77,7 +78,6 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module<Tensor,
     // Returns whether the loss draws random numbers.
     private bool Differentiate(Tensor outputs)
     {
-        using var gradients = enable_grad(true);
         var labels = zeros(outputs.shape[0], definition.Task.Loss == LossKind.HalfSquaredError ? float32 : int64);
         var (losses, isRandom) = definition.Loss is null
             ? (outputs, false)

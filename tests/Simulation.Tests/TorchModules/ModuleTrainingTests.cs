@@ -34,6 +34,15 @@ public sealed class ModuleTrainingTests : IDisposable
         AssertMetrics(run, trained, data.Test!, loss ?? CrossEntropy);
     }
 
+    [Fact]
+    public void ARunWithinNoGrad_EqualsAPlainLoop()
+    {
+        TorchRuntime.Prepare();
+        using var quiet = no_grad();
+
+        FedAvg_EqualsAPlainLoop_AndReportsTheMetricsOfTheLoadedModule("custom loss");
+    }
+
     [Theory]
     [ClassData(typeof(CoreAlgorithms))]
     public void WithBatchNormAndDropout_ThreadsChangeNothing_AndEvaluationHasNoDropout(string algorithm)
@@ -212,6 +221,7 @@ public sealed class ModuleTrainingTests : IDisposable
     private static void TrainPlainly(Module<Tensor, Tensor> module, FederatedData data, Func<Tensor, Tensor, Tensor> loss)
     {
         using var scope = NewDisposeScope();
+        using var recording = enable_grad(true);
         for (var round = 0; round < 3; round++)
         {
             var start = CopyState();
