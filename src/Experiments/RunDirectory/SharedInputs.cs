@@ -71,8 +71,13 @@ internal sealed partial class SharedInputs(string? output)
         try
         {
             Copy(write, aside);
-            if (!TryLink(aside, shared) && !IsWhole(shared, content.Length))
+            if (!TryLink(aside, shared))
+            {
+                // Only the first run protects the file. On Windows, it could not delete its other link afterwards.
+                if (IsWhole(shared, content.Length))
+                    return shared;
                 File.Move(aside, shared, overwrite: true);
+            }
         }
         finally
         {

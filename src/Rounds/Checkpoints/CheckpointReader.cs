@@ -17,26 +17,16 @@ internal sealed class CheckpointReader : IDisposable
         _path = path;
         _reader = new BinaryReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 20));
         _end = _reader.BaseStream.Length - SHA256.HashSizeInBytes;
-        var magic = CheckpointWriter.Magic;
-        var start = _reader.ReadBytes(magic.Length + 1);
-        if (SealedFormat.IsNewer(magic, start))
+        try
         {
-            throw new InputException(
-                $"{_path}: this checkpoint was written by a newer version of Starling; resume with that version or a later one. "
-                + "Nothing was changed.");
+            CheckFile(expected);
         }
-
-        if (_end < magic.Length || !start.AsSpan().StartsWith(Encoding.ASCII.GetBytes(magic)))
-            throw Damaged("it is not in this version's checkpoint format");
-        _reader.BaseStream.Position = 0;
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        while (Left > 0)
-            hash.AppendData(_reader.ReadBytes((int)Math.Min(Left, 1 << 16)));
-        var found = hash.GetHashAndReset();
-        if (!found.AsSpan().SequenceEqual(_reader.ReadBytes(found.Length))
-            || (expected is not null && Convert.ToHexStringLower(found) != expected))
-            throw Damaged("its checksum does not match");
-        _reader.BaseStream.Position = magic.Length;
+        catch
+        {
+            // Windows could not delete the open file, which the error recommends.
+            _reader.Dispose();
+            throw;
+        }
     }
 
     private long Left => _end - _reader.BaseStream.Position;
@@ -63,6 +53,30 @@ internal sealed class CheckpointReader : IDisposable
     }
 
     public void Dispose() => _reader.Dispose();
+
+    private void CheckFile(string? expected)
+    {
+        var magic = CheckpointWriter.Magic;
+        var start = _reader.ReadBytes(magic.Length + 1);
+        if (SealedFormat.IsNewer(magic, start))
+        {
+            throw new InputException(
+                $"{_path}: this checkpoint was written by a newer version of Starling; resume with that version or a later one. "
+                + "Nothing was changed.");
+        }
+
+        if (_end < magic.Length || !start.AsSpan().StartsWith(Encoding.ASCII.GetBytes(magic)))
+            throw Damaged("it is not in this version's checkpoint format");
+        _reader.BaseStream.Position = 0;
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        while (Left > 0)
+            hash.AppendData(_reader.ReadBytes((int)Math.Min(Left, 1 << 16)));
+        var found = hash.GetHashAndReset();
+        if (!found.AsSpan().SequenceEqual(_reader.ReadBytes(found.Length))
+            || (expected is not null && Convert.ToHexStringLower(found) != expected))
+            throw Damaged("its checksum does not match");
+        _reader.BaseStream.Position = magic.Length;
+    }
 
     private int ReadLength()
     {

@@ -183,6 +183,7 @@ public sealed class ResumeTests : IDisposable
         var (directory, checkpoint) = WithCheckpoint();
         File.WriteAllBytes(checkpoint, File.ReadAllBytes(checkpoint)[..length]);
         Assert.Contains(checkpoint, FaultOf(directory));
+        using var closed = File.Open(checkpoint, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
     }
 
     [Fact]
