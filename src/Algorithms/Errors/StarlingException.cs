@@ -29,6 +29,9 @@ public class InputException(params IReadOnlyList<string> faults) : StarlingExcep
 {
     /// <summary>One message per problem.</summary>
     public IReadOnlyList<string> Faults { get; } = faults;
+
+    /// <summary>Whether an experiment file has a name that the catalogue lacks, and that a plug-in might define.</summary>
+    internal bool HasUnknownName { get; init; }
 }
 
 /// <summary>A loss or parameter became infinite or NaN.</summary>

@@ -36,7 +36,7 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
             catch (InputException e)
             {
                 faults.AddRange(e.Faults);
-                if (RunProgram.NamesUnknownKind(e) && catalogue.Program is null && ProgramOf(path) is { } program)
+                if (e.HasUnknownName && catalogue.Program is null && ProgramOf(path) is { } program)
                 {
                     var name = System.IO.Path.GetFileName(program);
                     faults.Add($"{path}: if the unknown name is defined in {name}, run `starling {command} {program} {path}`.");
@@ -120,7 +120,7 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
     private InputException FoundByServer(InputException failure)
     {
         var named = ExperimentPlaces.Name(failure, Path, Sets);
-        return RunProgram.NamesUnknownKind(failure) && Experiment.Catalogue.Program is { } program
+        return ServerFaults.NameUnknownKind(failure.Faults) && Experiment.Catalogue.Program is { } program
             ? new([.. named.Faults, $"{Path}: the server also needs the plug-in; start it with `starling serve {program.Name}`."])
             : named;
     }

@@ -71,6 +71,5 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     // An earlier server does not say, and takes no other form.
     private async Task<bool> Knows(Experiment experiment, CancellationToken cancellation) =>
         await server.CheckAll([new(experiment)], cancellation) is not { } answers
-        || !answers.SelectMany(answer => answer.Faults).Any(fault =>
-            fault.Contains($"model.kind: '{experiment.Model.Kind}' is unknown", StringComparison.Ordinal));
+        || !ServerFaults.NameUnknownModel(answers.SelectMany(answer => answer.Faults));
 }

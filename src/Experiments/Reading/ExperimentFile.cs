@@ -96,7 +96,7 @@ public static class ExperimentFile
         var section = reader.Read(ExperimentSchema.Topology(catalogue), map, "");
         return faults.IsEmpty
             ? (KindSection)RecordBinder.Bind(typeof(KindSection), section)
-            : throw new InputException(faults.Messages);
+            : throw faults.ToException();
     }
 
     private static bool IsResolved(MapNode map) =>
@@ -137,7 +137,7 @@ public static class ExperimentFile
         if (root is ScalarNode or ListNode)
             faults.Add(root.Place, "", "an experiment must be a mapping with keys such as rounds, data and model");
         if (root is not MapNode map)
-            throw new InputException(faults.Messages);
+            throw faults.ToException();
         if (faults.Rules.Has(Rule.ChoosesBackend))
             map = WithoutRecordedBackend(map, catalogue);
         map = SearchedKey.Without(overrides.Aggregate(map, (node, set) => Overrides.Apply(node, set, faults)), faults);
@@ -186,7 +186,7 @@ public static class ExperimentFile
     {
         var file = new SectionReader(values, faults).Read(ExperimentSchema.Root(catalogue), map, "");
         Components.Validate(file, faults, isTestBed);
-        return faults.IsEmpty ? file : throw new InputException(faults.Messages);
+        return faults.IsEmpty ? file : throw faults.ToException();
     }
 
     private static string NameOf(string path)

@@ -77,7 +77,7 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
                 faults.Add(entry.Place, $"{Section}.{entry.Key}", "give a list of the values to try, such as [0.01, 0.1]");
         }
 
-        return faults.IsEmpty ? keys : throw new InputException(faults.Messages);
+        return faults.IsEmpty ? keys : throw faults.ToException();
     }
 
     private static string LabelOf(Node node)

@@ -52,6 +52,9 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
             return scalar.Text;
         var suggestion = Spelling.Suggest(scalar.Text, key.Words);
         var hint = Hint(suggestion, scalar.Text, path);
+        faults.HasUnknownName = true;
+
+        // Clients of every version look for "'NAME' is unknown" in a server's answer, so these words are part of the protocol.
         return (string?)Fault(scalar, path, $"'{Clip(scalar.Text)}' is unknown{suggestion}; allowed: {Allowed.Values(key)}{hint}");
     }
 

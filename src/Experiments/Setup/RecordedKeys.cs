@@ -45,7 +45,7 @@ internal static class RecordedKeys
         var faults = new ErrorList();
         var value = new ValueReader(folder: "", faults).Read(key, node, key.Name);
         if (!faults.IsEmpty)
-            throw new InputException(faults.Messages);
+            throw faults.ToException();
         return value is long integer ? (int)integer : value;
     }
 

@@ -34,7 +34,7 @@ internal sealed class SitePolicy
         if (YamlReader.Read(text, line => new(path, (int)line), policy._errors) is MapNode rules)
             policy.AddRules("", rules);
         if (!policy._errors.IsEmpty)
-            throw new InputException(policy._errors.Messages);
+            throw policy._errors.ToException();
         if (policy._rules.Count == 0 && policy.Privacy is null)
             throw new InputException($"--allow: {path} has no rules; write one per line, as in `rounds: {{ max: 200 }}`.");
         return policy;
@@ -135,7 +135,7 @@ internal sealed class SitePolicy
             return;
         foreach (var entry in ((MapNode)value).Entries.Where(entry => entry.Key == PrivacyRule.LedgerKey))
         {
-            if (entry.Value is ScalarNode { Text: not ("" or "null" or ['~', ..]) } file && !file.Text.Contains('\0'))
+            if (entry.Value is ScalarNode { IsNull: false, Text: not ("" or ['~', ..]) } file && !file.Text.Contains('\0'))
                 Privacy = Privacy with { Ledger = RealPath.Resolve(Path.Combine(_folder, file.Text)) };
             else
                 _errors.Add(place, $"{PrivacyRule.Key}.{entry.Key}", "expected a file's path without ~, such as privacy-ledger");

@@ -14,6 +14,11 @@ internal sealed class ErrorList(RunRules? rules = null)
     public IReadOnlyList<string> Messages =>
         [.. _faults.OrderBy(f => f.Place.Line == 0).ThenBy(f => f.Place.Line).Select(f => f.Message).Distinct()];
 
+    /// <inheritdoc cref="InputException.HasUnknownName"/>
+    public bool HasUnknownName { get; set; }
+
+    public InputException ToException() => new(Messages) { HasUnknownName = HasUnknownName };
+
     /// <summary>Adds a fault; <paramref name="key"/> is empty where the file as a whole is meant.</summary>
     public void Add(Place place, string key, string problem) =>
         _faults.Add((place, key == "" ? $"{place}: {problem}" : $"{place}: {key}: {problem}"));

@@ -63,14 +63,9 @@ internal static class RunProgram
         }
         catch (InputException e)
         {
-            return NamesUnknownKind(e);
+            return e.HasUnknownName;
         }
     }
-
-    /// <summary>Whether an experiment was rejected because it names a type that the catalogue lacks.</summary>
-    public static bool NamesUnknownKind(InputException failure) =>
-        failure.Faults.Any(fault => fault.Contains("' is unknown", StringComparison.Ordinal)
-            && fault.Contains("; allowed: ", StringComparison.Ordinal));
 
     private static ManifestProgram? Find(RunFolder folder) =>
         RunFolder.Lacks(folder.Manifest) ? null : Manifest.Read(folder.Manifest).Program;

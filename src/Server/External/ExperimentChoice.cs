@@ -5,12 +5,6 @@ namespace Starling.Server.External;
 /// <summary>Finds the experiment for a client. It loads nothing, so one that cannot run here does not affect the others.</summary>
 internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller caller)
 {
-    /// <summary>An idle follower gets this answer every few seconds, which is not worth a line in the log.</summary>
-    public const string NothingToFollow = "No experiment is waiting for this client.";
-
-    /// <summary>The same for an idle client that does not follow.</summary>
-    public const string NothingToJoin = "No experiment is waiting for clients.";
-
     /// <summary>Returns the ID for a client that has named none.</summary>
     /// <exception cref="RpcException">There is no such experiment, or there are several.</exception>
     public string Choose() => hello.Follow ? FindOldest() : OnlyOne();
@@ -39,7 +33,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         return waiting.Count switch
         {
             1 => waiting[0],
-            0 => throw Error(StatusCode.NotFound, NothingToJoin),
+            0 => throw new NoExperimentException(isFollower: false),
             _ => throw Error(
                 StatusCode.FailedPrecondition,
                 $"Several experiments are waiting for clients ({string.Join(", ", waiting)}); specify which one to join."),
@@ -55,7 +49,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
             where silo.Store.Status(id).IsActive && CanRun(submission)
             orderby submission.SubmittedAt
             select id;
-        return waiting.FirstOrDefault() ?? throw Error(StatusCode.NotFound, NothingToFollow);
+        return waiting.FirstOrDefault() ?? throw new NoExperimentException(isFollower: true);
     }
 
     private bool CanRun(Submission submission) => submission.ProgramName is null || silo.Experiments.Code.CanRun(submission);

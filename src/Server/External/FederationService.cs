@@ -77,7 +77,7 @@ internal sealed class FederationService(
                 throw Error(StatusCode.PermissionDenied, $"The token does not belong to client {hello.Client}.");
             return await Find(hello, caller);
         }
-        catch (RpcException e) when (e.Status.Detail is not (ExperimentChoice.NothingToFollow or ExperimentChoice.NothingToJoin))
+        catch (RpcException e) when (e is not NoExperimentException)
         {
             services.Rejections.Add(new(ProblemKind.Hello, e.Status.Detail), context.Method);
             throw;
@@ -155,7 +155,7 @@ internal sealed class FederationService(
         Admission CreateAdmission(Slot? found, ExperimentStatus now)
         {
             if (!isNamed && !now.IsActive && hello.Follow)
-                throw Error(StatusCode.NotFound, ExperimentChoice.NothingToFollow);
+                throw new NoExperimentException(isFollower: true);
             hello.WantsFinalModel &= isNamed || now.IsActive;
             return new(found, now, hello, submission.Submitter);
         }
@@ -243,7 +243,7 @@ internal sealed class FederationService(
         catch (Exception e)
         {
             if (!session.Ended.IsCompleted)
-                log.ClientLeft(session.Slot.Experiment.Id, session.Slot.Client, e.Message);
+                log.ClientStreamFailed(session.Slot.Experiment.Id, session.Slot.Client, e.Message);
             session.End(StatusCode.Cancelled, DescribeLoss(e));
         }
     }

@@ -74,6 +74,9 @@ internal static partial class Log
     [LoggerMessage(31, LogLevel.Information, "Experiment {Experiment}: client {Client} has left: {Why}")]
     public static partial void ClientLeft(this ILogger log, string experiment, int client, string why);
 
+    [LoggerMessage(71, LogLevel.Information, "Experiment {Experiment}: the stream of client {Client} has failed: {Why}")]
+    public static partial void ClientStreamFailed(this ILogger log, string experiment, int client, string why);
+
     [LoggerMessage(32, LogLevel.Warning, "Experiment {Experiment}: the reply of client {Client} could not be forwarded; retrying")]
     public static partial void ReplyNotReturned(this ILogger log, Exception e, string experiment, int client);
 

@@ -54,6 +54,7 @@ public sealed class NamedLedgerTests : IDisposable
 
     [Theory]
     [InlineData(", ledger: ")]
+    [InlineData(", ledger: NULL")]
     [InlineData(", ledger: [a]")]
     [InlineData(", ledger: ~/budget")]
     [InlineData(", ledger: .")]
