@@ -47,7 +47,7 @@ internal static class PageBenchmark
         """["bytes", "wall_seconds", "round", "bytes", "wall_seconds", "round"]""", "document.querySelector(`[name=x][value=${change}]`).click()");
 
     private static readonly string _sorts = Slowest(
-        """["test accuracy", "best", "began", "experiment", "wall time", "bytes"]""",
+        """["test accuracy", "best", "started", "experiment", "total time", "bytes"]""",
         "[...document.querySelectorAll('th button')].find(({ innerText }) => innerText.startsWith(change)).click()");
 
     private static readonly string _filters = Slowest(

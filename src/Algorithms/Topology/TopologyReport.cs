@@ -38,6 +38,8 @@ public sealed record TopologyReport(
 
     internal bool PreservesAverage { get; private init; } = true;
 
+    internal string DescribeDegrees() => MinDegree == MaxDegree ? $"{MinDegree}" : $"{MinDegree} to {MaxDegree}";
+
     /// <summary>Looks at a schedule.</summary>
     public static TopologyReport Of(MixingSchedule schedule) => Of(schedule, CancellationToken.None);
 

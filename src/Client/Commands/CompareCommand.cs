@@ -52,7 +52,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
 
     public Command Create() => new ExampleCommand(
         "compare",
-        "Compare runs, paired by seed. Prints a table and writes curves to comparison.html and comparison.svg.",
+        "Compare runs, paired by seed. Prints a table and writes curves to comparison.html and, except for a sweep, comparison.svg.",
         "starling compare runs/fedau/* runs/fedavg/*",
         "starling compare runs/quickstart/* --target 0.9 --out figures",
         "starling compare study --baseline fedprox --at bytes",

@@ -35,7 +35,8 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
     private static IEnumerable<(string Name, string Text)> Rows(TopologyReport report)
     {
         yield return ("nodes", $"{report.Nodes}");
-        yield return ("neighbours", $"{report.MinDegree} to {report.MaxDegree}, {NumberFormat.Number(report.MeanDegree)} on average");
+        var mean = report.MinDegree == report.MaxDegree ? "" : $", {NumberFormat.Number(report.MeanDegree)} on average";
+        yield return ("neighbours", report.DescribeDegrees() + mean);
         yield return ("messages", $"{report.Messages} per mixing step");
         if (report.IsDoublyStochastic)
         {

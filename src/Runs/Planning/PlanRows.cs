@@ -76,7 +76,7 @@ internal static class PlanRows
             { Fixed: false } => " in the first random graph",
             _ => "",
         };
-        yield return ("graph", $"{graph.Messages} messages per mixing step, {graph.MinDegree} to {graph.MaxDegree} neighbours{first}");
+        yield return ("graph", $"{graph.Messages} messages per mixing step, {graph.DescribeDegrees()} neighbours{first}");
         if (!graph.IsDoublyStochastic)
         {
             var unbalanced = graph.PreservesAverage ? "rows" : "columns";

@@ -147,7 +147,7 @@ public sealed class TableKeyTests : TableWorkspace
         var notes = Load($"{Keys}, partition: {{ kind: column }}").Notes;
         var data = Load($"{Keys}, ignore_columns: [client], partition: {{ kind: file, path: parts.json }}").Data;
 
-        Assert.Contains("data.missing: rows with gaps are dropped: north lost 1 of 2, south lost 1 of 3, the test set lost 1 of 2.", notes);
+        Assert.Contains("data.missing: rows with missing values are dropped: north lost 1 of 2, south lost 1 of 3, the test set lost 1 of 2.", notes);
         Assert.Equal([[1], [4]], ReadRows(data.Train.Subset(data.Partition.Samples(0).Span)));
     }
 

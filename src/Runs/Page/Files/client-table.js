@@ -63,7 +63,7 @@ function listClientColumns({ graph, accuracies, client_table: clientTable }, mem
     { name: "label shares, main classes", read: row => row.labels?.[0].at, createCell: drawLabelShares },
     { name: "distance from mean", read: row => graph?.distances[row.client], show: digits },
     { name: "participation", read: row => row.measured, show: share },
-    { name: "declared", read: row => row.declared, show: share },
+    { name: "configured probability", read: row => row.declared, show: share },
     { name: "bytes up", read: row => row.bytes_up, show: bytes },
     { name: "bytes down", read: row => row.bytes_down, show: bytes },
   ];

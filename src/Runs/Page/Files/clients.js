@@ -31,7 +31,7 @@ function participationView(run, { participation }, member) {
   return [
     choice, place,
     element("p", `The bars on the right show measured participation (the fraction of rounds), up to ${share(Math.max(...participation.measured))}.`
-      + (participation.declared.some(value => value !== null) ? " The lines across them show the declared participation." : "")),
+      + (participation.declared.some(value => value !== null) ? " The lines across them show the configured probability." : "")),
   ];
 }
 

@@ -25,7 +25,7 @@ function tilesOf(run, views, curves) {
     ...run.state === "diverged" ? [["–", "no result, because it diverged"]] : [],
     ...Object.entries(run.other_results ?? {}).map(([key, value]) => [exactShare(value), `${key.replaceAll("_", " ")}, last quarter`]),
     ...staleness === undefined ? time : [],
-    [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "wall time"],
+    [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "total time"],
   ];
   return element("div", "", { class: "tiles" }, ...tiles.map(([value, name]) => element("div", "", {}, element("b", value), element("span", name))));
 }

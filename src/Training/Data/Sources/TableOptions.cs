@@ -25,19 +25,19 @@ internal static class TableOptions
             DefaultText = "none",
             Validate = CheckCategories,
         },
-        new("missing", OptionKind.Mapping, "What happens to gaps: they are filled, or their rows are dropped.")
+        new("missing", OptionKind.Mapping, "What happens to missing values: they are filled, or their rows are dropped.")
         {
             IsLater = true,
             Words = [TableRules.Mean, TableRules.Drop],
             Entry = new("value", OptionKind.Number, "") { Min = -3e38, Max = 3e38 },
             PatternText = "a mapping from columns to numbers",
-            DefaultText = "gaps in numeric columns are rejected",
+            DefaultText = "missing values in numeric columns are rejected",
             Validate = CheckMissing,
         },
-        new("missing_values", OptionKind.Words, "Further texts or numbers that mark a gap in a feature or label, such as -999.")
+        new("missing_values", OptionKind.Words, "Further texts or numbers that mark a missing feature or label, such as -999.")
         {
             IsLater = true,
-            DefaultText = "only empty cells, ?, NA, N/A and NaN are gaps",
+            DefaultText = "only empty cells, ?, NA, N/A and NaN are missing values",
             Validate = v => v.Forbid("images cannot have data.missing_values; remove one of the two keys", "data.image"),
         },
         new("relabel", OptionKind.Mapping, "Merges or renames labels. Other labels stay as they are.")

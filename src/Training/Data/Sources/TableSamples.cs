@@ -72,7 +72,7 @@ internal static class TableSamples
     }
 
     /// <summary>Says why rows are dropped under these rules.</summary>
-    public static string NameDropped(TableRules rules) => rules.Missing is TableRules.Drop ? "rows with gaps" : "rows without a label";
+    public static string NameDropped(TableRules rules) => rules.Missing is TableRules.Drop ? "rows with missing values" : "rows without a label";
 
     public static IEnumerable<string> DescribeUnused(Relabelling? relabelling) => relabelling?.Unused is [_, ..] unused
         ? [$"data.relabel: no sample has the label {Names.List(unused, "labels")}; check the spelling."]
@@ -93,7 +93,7 @@ internal static class TableSamples
     {
         string[] names = [.. reader.Columns.Where(column => column.HasNumericMarker).Select(column => column.Name)];
         if (names.Length > 1)
-            yield return $"data.missing_values: numbers are read as gaps in the columns {Names.List(names, "columns")}.";
+            yield return $"data.missing_values: numbers are read as missing values in the columns {Names.List(names, "columns")}.";
     }
 
     private static IEnumerable<string> DescribeErasedColumns(TableReader reader, IReadOnlyList<OwnedTable> files)
