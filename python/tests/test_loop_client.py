@@ -146,7 +146,7 @@ def test_unsupported_experiments_and_wrong_tensors_end_the_client(federation, mo
             federation.call("cancel", name)
             raise
 
-    save_model({f"w{number}": torch.zeros(2) for number in range(5000)})
+    save_model({f"w{number}": torch.zeros(2) for number in range(10)})
     private = ["model={kind: linear}", "local.privacy={kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.00001}"]
     for settings in ["algorithm.name=fedau"], ["compression.up.kind=sign"], private:
         with pytest.raises(ValueError, match="supports only fedavg"):
@@ -155,6 +155,7 @@ def test_unsupported_experiments_and_wrong_tensors_end_the_client(federation, mo
         with pytest.raises(ValueError, match=message):
             for work in join():
                 work.parameters.update(change)
+    save_model({f"w{number}": torch.zeros(2) for number in range(5000)})
     with pytest.raises(RuntimeError, match="diverged"):
         for work in join():
             work.parameters["w0"] += np.inf

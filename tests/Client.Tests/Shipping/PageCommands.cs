@@ -82,15 +82,26 @@ internal static partial class PageCommands
                 script.Append($"cat >'{name}' <<'END_OF_FILE'\n{block.Code}END_OF_FILE\n");
             if (TestPython.IsSecondPass ? !RunsPython(block) : !block.IsCommands)
                 continue;
-            var code = Tests().Replace(Server().Replace(block.Code, "stay $0"), "");
-            // Further seeds repeat the same work. The studies of the other pages keep theirs, except for sweeps.
-            if (ExamplePages.Includes(page) || code.Contains("--vary", StringComparison.Ordinal))
-                code = code.Replace("--seeds 5", "--seeds 1", StringComparison.Ordinal);
+            var code = Shorten(page, Tests().Replace(Server().Replace(block.Code, "stay $0"), ""));
             script.Append($"echo '{block}' >&2\nstays=\n{code}[[ -z $stays ]] || {{ kill -- $stays; wait; }} 2>/dev/null\n");
         }
 
         return script.ToString();
     }
+
+    // Further seeds and learning rates repeat the same work. The studies of the other pages keep theirs, except for the seeds of sweeps.
+    private static string Shorten(string page, string code)
+    {
+        var isCorePage = page == "docs/core-algorithms.md";
+        if (isCorePage)
+            code = FurtherRates().Replace(code, "");
+        if (isCorePage || ExamplePages.Includes(page) || code.Contains("--vary", StringComparison.Ordinal))
+            code = code.Replace("--seeds 5", "--seeds 1", StringComparison.Ordinal);
+        return code;
+    }
+
+    [GeneratedRegex(@"(?<=--tune local\.learning_rate=[\d.]+,[\d.]+)(,[\d.]+)+")]
+    private static partial Regex FurtherRates();
 
     [GeneratedRegex(@"^\./starling (serve|page)\b", RegexOptions.Multiline)]
     private static partial Regex Server();

@@ -17,7 +17,8 @@ public sealed class ChaosTests(ITestOutputHelper output) : ChaosTest(output)
     [Fact]
     public async Task AnExperimentWithDeferredCommits_SurvivesKills()
     {
-        var large = SixExperiments.Of(rounds: 120)[2].Replace("[16]", "[900, 900]").Replace("0.05", "0.001") + "\nevaluation: { every: 0 }";
+        var large = SixExperiments.Of(rounds: 120)[2].Replace("[16]", "[900, 900]")
+            .Replace("steps: 3, batch_size: 16, learning_rate: 0.05", "steps: 1, batch_size: 4, learning_rate: 0.001") + "\nevaluation: { every: 0 }";
 
         Assert.Equal(CommitMode.Deferred, new CommitPolicy().ChooseMode(ExperimentSetup.Load(ExperimentFile.Parse(large, "test.yaml"))));
         await AssertSame(new() { Experiments = [large], Kills = 2, Seed = 1 });
