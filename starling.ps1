@@ -1,6 +1,7 @@
 # Builds Starling if its sources have changed, then runs it. This is the PowerShell counterpart of ./starling:
 #
 #   .\starling.ps1 run examples/quickstart.yaml     any command of the tool; .\starling.ps1 --help lists them
+#   .\starling.ps1 test                             the quick test suite
 #
 # It needs the .NET 10 SDK and, for the first build, network access to download NuGet packages.
 # Set $env:StarlingDevice = 'cuda' to build for NVIDIA GPUs.
@@ -11,6 +12,7 @@ $toolDirectory = Join-Path $state 'tool'
 $tool = Join-Path $toolDirectory 'starling.dll'
 $stamp = Join-Path $state 'built'
 $device = if ($env:StarlingDevice) { $env:StarlingDevice } else { 'cpu' }
+$toolOptions = '--artifacts-path', (Join-Path $state 'build'), '-nologo', '-nodeReuse:false', '-p:StarlingTool=true', "-p:StarlingDevice=$device"
 
 function Stop-Starling([string] $Message) {
   [Console]::Error.WriteLine("starling: $Message")
@@ -68,8 +70,7 @@ function Publish-Tool {
   }
 
   $project = Join-Path $root 'src/Client/Starling.Client.csproj'
-  $output = dotnet publish $project -v minimal -o $toolDirectory --artifacts-path (Join-Path $state 'build') `
-    '-nologo' '-nodeReuse:false' '-p:StarlingTool=true' "-p:StarlingDevice=$device"
+  $output = dotnet publish $project -v minimal -o $toolDirectory @toolOptions
   if ($LASTEXITCODE -eq 0) { return [IO.File]::WriteAllText($stamp, $inputs) }
   $log = Join-Path $state 'build.log'
   [IO.File]::WriteAllText($log, $output -join "`n")
@@ -90,8 +91,11 @@ function Expand-Argument($Argument) {
 }
 
 if ($device -cnotin 'cpu', 'cuda') { Stop-Starling "StarlingDevice is '$device'. Set it to cpu or cuda." }
-if ($args.Count -gt 0 -and $args[0] -eq 'test') {
-  Stop-Starling "the test script needs Linux. To run the quick suite here, use: dotnet test Starling.slnx -c Release --filter 'Category!=Slow'"
+$isTest = $args.Count -gt 0 -and $args[0] -eq 'test'
+if ($isTest -and $args.Count -gt 1) {
+  Get-Content -LiteralPath (Join-Path $root 'tests/runner/fallback-usage.txt')
+  if ($args[1] -in '-h', '--help') { exit 0 }
+  exit 2
 }
 
 if ((Get-Built) -cne (Get-BuildInput)) {
@@ -105,6 +109,12 @@ if ((Get-Built) -cne (Get-BuildInput)) {
 }
 
 if (-not (Get-Command dotnet -ErrorAction Ignore)) { Assert-Sdk }
+if ($isTest) {
+  # The tests are built with the tool's settings and in its directory, so that src is compiled once for both.
+  dotnet test (Join-Path $root 'Starling.slnx') -c Release --filter 'Category!=Slow' --environment "STARLING_TEST_TOOL=$tool" @toolOptions
+  exit $LASTEXITCODE
+}
+
 $arguments = @(foreach ($argument in $args) { Expand-Argument $argument })
 dotnet $tool @arguments
 exit $LASTEXITCODE

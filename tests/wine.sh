@@ -9,16 +9,9 @@
 set -euo pipefail
 
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
-root=$PWD home=$PWD/.starling/wine
+source tests/runner/wine.sh
+root=$PWD
 expected=$(sed -n 's/^final hash: *//p' README.md | head -n 1)
-export WINEPREFIX=$home/prefix WINEDEBUG=${WINEDEBUG:--all} WINEDLLOVERRIDES='mshtml,winemenubuilder.exe=' DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
-# Otherwise the .NET runtime crashes under Wine 8 when it frees a dynamic method, which a server does at startup.
-export DOTNET_EnableWriteXorExecute=0
-
-fail() {
-  echo "tests/wine.sh: $*" >&2
-  exit 1
-}
 
 starling() { timeout 300 wine "$home/tool/starling.exe" "$@" </dev/null 2>&1 | tr -d '\r'; }
 
@@ -54,8 +47,6 @@ check_server() {
   check serve "^final hash: +$expected" run quickstart.yaml --server "$url" --out served
 }
 
-command -v wine >/dev/null || fail "Wine is missing. On Debian, install it with: apt-get install wine wine64"
-mkdir -p "$home"
 if [[ ${1-} != --no-build ]]; then
   dotnet publish src/Client -v quiet -r win-x64 -o "$home/tool" --artifacts-path "$home/build" \
     -p:StarlingTool=true -p:SelfContained=true -p:PublishReadyToRun=false -p:StarlingDevice=cpu
@@ -66,11 +57,7 @@ cd "$home/work"
 cp "$root/examples/quickstart.yaml" .
 cp "$root/examples/diloco/"{diloco.yaml,links.csv} .
 
-# This ends only the processes of this prefix.
-trap 'wineserver --kill || true' EXIT
-[[ -d $WINEPREFIX ]] || wineboot --init >wineboot.log 2>&1
-wine --version 2>/dev/null
-
+start_wine
 check run "^final hash: +$expected" run quickstart.yaml --out whole
 check verify 'identical' verify whole/quickstart/*
 check first-rounds '^final hash: ' run quickstart.yaml --set rounds=10 --out resumed

@@ -43,7 +43,7 @@ jobs:
           - { os: macos-latest, starling: ./starling }
           - { os: windows-latest, starling: .\starling.ps1 }
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
@@ -54,6 +54,7 @@ jobs:
       - name: Compare its hash
         shell: bash
         run: grep "$QUICK_START_HASH" runs/quickstart/*/manifest.json
+      - run: ${{ matrix.starling }} test
       - uses: actions/setup-python@v5
         with:
           python-version: "3.12"

@@ -13,7 +13,7 @@ internal static partial class FolderGraph
         var folders = sources
             .SelectMany(file => Declaration().Matches(file.Text).Select(type => (
                 Name: $"{Namespace().Match(file.Text).Groups[1].Value}.{type.Groups[1].Value}",
-                Folder: file.Path[..file.Path.LastIndexOf('/')])))
+                Folder: file.Folder)))
             .Distinct().ToLookup(type => type.Name, type => type.Folder);
         using var module = ModuleDefinition.ReadModule(assembly);
         return

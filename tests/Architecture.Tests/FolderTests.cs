@@ -50,7 +50,7 @@ public sealed class FolderTests
     [MemberData(nameof(Layers))]
     public void LayeredFolders_AreAllListed_AndHaveAtMost25Files(string parent, string names)
     {
-        var counts = Repository.Below(parent, ".cs").CountBy(file => file.Path[..file.Path.LastIndexOf('/')]).ToDictionary();
+        var counts = Repository.Below(parent, ".cs").CountBy(file => file.Folder).ToDictionary();
 
         Assert.Equal(names.Split(' ').Select(name => $"{parent}/{name}").Order(), counts.Keys.Except([parent]).Order());
         Assert.DoesNotContain(counts, folder => folder.Value > 25);
@@ -73,7 +73,7 @@ public sealed class FolderTests
     public void InternalTypes_AreInTheNamespaceOfTheirFolder(string project) => Assert.Empty(
         from file in Repository.Below($"src/{project}", ".cs")
         let lines = file.Text.Split('\n')
-        let expected = $"namespace Starling{Path.GetDirectoryName(file.Path)!["src".Length..].Replace('/', '.')};"
+        let expected = $"namespace Starling{file.Folder["src".Length..].Replace('/', '.')};"
         where lines.Any(line => line.StartsWith("internal ", StringComparison.Ordinal)) && !lines.Contains(expected)
         select file.Path);
 

@@ -26,7 +26,7 @@ internal static class Repository
         [.. Files(Path.Combine(SourceTree.Root, folder)).Where(path => Path.GetExtension(path) == extension).Select(Read)];
 
     public static string LocateAssembly(string project) =>
-        project == "Client" ? PublishedTool.Assembly : Path.Combine(Path.GetDirectoryName(PublishedTool.Assembly)!, $"Starling.{project}.dll");
+        Path.Combine(AppContext.BaseDirectory, project == "Client" ? "starling.dll" : $"Starling.{project}.dll");
 
     /// <summary>What the project file of a product project includes as <paramref name="item"/>, for example PackageReference.</summary>
     public static IReadOnlyList<string> Includes(string project, string item) =>
@@ -46,4 +46,8 @@ internal static class Repository
 }
 
 /// <summary>One text file: its path below the repository, and its text.</summary>
-internal sealed record SourceFile(string Path, string Text);
+internal sealed record SourceFile(string Path, string Text)
+{
+    /// <summary>The path of its folder, with forward slashes on every system.</summary>
+    public string Folder => Path[..Path.LastIndexOf('/')];
+}

@@ -15,7 +15,7 @@ public sealed class EntryTests : IDisposable
     private string _path = "/usr/local/bin:/usr/bin:/bin";
     private string _device = "";
 
-    [Theory]
+    [UnixTheory("Bash")]
     [InlineData("exit 127", "starling: the .NET 10 SDK is missing (found: none). Install it from https://dotnet.microsoft.com/download/dotnet/10.0 ")]
     [InlineData("echo '9.0.308 [somewhere]'", "starling: the .NET 10 SDK is missing (found: 9.0.308). Install it from ")]
     [InlineData(Sdk + "echo 'a.csproj : error NU1301: Unable to load the service index'; exit 1", "starling: NuGet packages could not be downloaded. Check the network, ")]
@@ -28,7 +28,7 @@ public sealed class EntryTests : IDisposable
         Assert.StartsWith(expected, Assert.Single(errors, line => !line.StartsWith("starling: building", StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [UnixFact("Bash")]
     public void AnythingElse_IsShownWhole()
     {
         var (code, errors) = Run(Sdk + "printf 'one\\ntwo\\n'; exit 3");
@@ -37,7 +37,7 @@ public sealed class EntryTests : IDisposable
         Assert.Equal(["one", "two", "starling: the build failed (see above)."], errors.Skip(1));
     }
 
-    [Fact]
+    [UnixFact("Bash")]
     public void Tool_IsBuiltOnceAndGetsArgumentsAndExitCode()
     {
         const string Publish = "if [ \"$1\" = publish ]; then mkdir -p \"$STATE/tool\"; touch \"$STATE/tool/starling.dll\"; exit; fi\n";
@@ -50,7 +50,26 @@ public sealed class EntryTests : IDisposable
         Assert.Equal(["run a b.yaml"], second.Errors);
     }
 
-    [Fact]
+    [UnixFact("Bash")]
+    public void WithoutGnuTimeout_TheQuickSuiteRunsThroughDotnetTest_AndOtherSuitesAreRejected()
+    {
+        var dotnet = Sdk + """
+            [ "$1" = test ] || exit 0
+            echo "$STARLING_TEST_TOOL $*" >&2
+            exit 1
+            """;
+        _folder.Copy(SourceTree.Path("tests/runner"), "tests/runner");
+        WriteProgram("timeout", "exit 127");
+
+        var (code, errors) = Run(dotnet, "test");
+
+        Assert.Equal((1, Building), (code, errors[0]));
+        Assert.Contains("/.starling/tool/starling.dll test Starling.slnx -c Release --filter Category!=Slow ", errors[1]);
+        Assert.Equal(2, Run(dotnet, "test", "--all").Code);
+        Assert.Equal(0, Run(dotnet, "test", "--help").Code);
+    }
+
+    [UnixFact("Bash")]
     public void WithoutFlock_TheToolIsBuiltForEachDevice_AndAStaleLockIsRemoved()
     {
         var state = Directory.CreateDirectory(_folder[".starling"]).FullName;
@@ -78,7 +97,7 @@ public sealed class EntryTests : IDisposable
     }
 
     [Slow]
-    [Theory]
+    [UnixTheory("Bash")]
     [InlineData("-dirty", 1)]
     [InlineData("", 0)]
     public void OnlyABuildOfUncommittedChanges_IsRepeatedAfterACommit(string suffix, int builds)
@@ -98,7 +117,7 @@ public sealed class EntryTests : IDisposable
     }
 
     [Slow]
-    [Theory]
+    [UnixTheory("Bash")]
     [InlineData("-dirty", "python/starling/a.py", 0)]
     [InlineData("", "python/starling/a.py", 1)]
     [InlineData("-dirty", "src/A.cs", 1)]
@@ -123,14 +142,20 @@ public sealed class EntryTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    private void WriteProgram(string name, string script)
+    {
+        Directory.CreateDirectory(_folder["programs"]);
+        var file = _folder.Write($"programs/{name}", $"#!/bin/sh\n{script}\n");
+        File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    }
+
     // Runs a copy of the script, in a folder of its own, beside a program that stands for the SDK.
     private (int Code, string[] Errors) Run(string dotnet, params string[] arguments)
     {
-        var programs = Directory.CreateDirectory(Path.Combine(_folder.Path, "programs")).FullName;
+        var programs = _folder["programs"];
         Directory.CreateDirectory(Path.Combine(_folder.Path, "src"));
         File.Copy(Path.Combine(SourceTree.Root, "starling"), Path.Combine(_folder.Path, "starling"), overwrite: true);
-        var fake = _folder.Write("programs/dotnet", $"#!/bin/sh\n{dotnet}\n");
-        File.SetUnixFileMode(fake, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        WriteProgram("dotnet", dotnet);
         var (code, _, errors) = TestProcess.Run(new ProcessStartInfo(Path.Combine(_folder.Path, "starling"), arguments)
         {
             Environment = { ["PATH"] = $"{programs}:{_path}", ["DOTNET_ROOT"] = programs, ["StarlingDevice"] = _device, ["LC_ALL"] = "C" },

@@ -17,7 +17,7 @@ public sealed class FailuresTests
     [MemberData(nameof(Expected), DisableDiscoveryEnumeration = true)]
     public void Report_OfWhatCanHappen_HasItsCodeAndNoStackTrace(Exception failure, int code)
     {
-        var error = new StringWriter();
+        var error = new CapturedText();
 
         Assert.Equal(code, Failures.Report(failure, error));
         Assert.DoesNotContain("   at ", error.ToString());
@@ -27,7 +27,7 @@ public sealed class FailuresTests
     [Fact]
     public void Report_WritesOneLinePerFault()
     {
-        var error = new StringWriter();
+        var error = new CapturedText();
 
         Failures.Report(new InputException("x.yaml:1: first", "x.yaml:2: second"), error);
 

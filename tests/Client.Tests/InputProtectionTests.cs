@@ -17,19 +17,13 @@ public sealed class InputProtectionTests : IDisposable
 
     private readonly TempFolder _folder = new();
 
-    public InputProtectionTests()
-    {
-        Directory.CreateDirectory(_folder["real/inner"]);
-        Directory.CreateSymbolicLink(_folder["inner"], "real/inner");
-        Directory.CreateSymbolicLink(_folder["alias"], "inner/..");
-    }
+    public InputProtectionTests() => Directory.CreateDirectory(_folder["real/inner"]);
 
     public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("real")]
     [InlineData("real/inner/../.")]
-    [InlineData("alias")]
     public async Task Advise_GivesItsOutputsOtherNames(string output)
     {
         var (file, links) = (_folder.Write("real/best.yaml", Experiment), _folder.Write("real/links.csv", Links));
@@ -43,9 +37,17 @@ public sealed class InputProtectionTests : IDisposable
         Assert.Equal(3, File.ReadAllLines(_folder["real/advised-links.csv"]).Length);
     }
 
-    [Fact]
+    [UnixFact("symbolic links")]
+    public Task Advise_FollowsLinks()
+    {
+        CreateAlias();
+        return Advise_GivesItsOutputsOtherNames("alias");
+    }
+
+    [UnixFact("symbolic links")]
     public async Task Time_KeepsATableThatTheExperimentReads()
     {
+        CreateAlias();
         const string Table = Links + "1,0,9e8,0.0005\n";
         File.CreateSymbolicLink(_folder["edges.csv"], _folder.Write("real/rounds.csv", Table));
         var file = _folder.Write("a.yaml", Experiment + "network: { kind: edges, path: edges.csv, all_reduce: ring }");
@@ -54,9 +56,10 @@ public sealed class InputProtectionTests : IDisposable
         Assert.False(File.Exists(_folder["real/events.npz"]));
     }
 
-    [Fact]
+    [UnixFact("symbolic links")]
     public async Task DataShow_KeepsTheExperimentFile_AlsoFromItsTemporaryFile()
     {
+        CreateAlias();
         await AssertRejectedAsync("real/a.yaml", "data", "show", _folder.Write("real/a.yaml", Experiment), "--svg", _folder["alias/a.yaml"]);
         await AssertRejectedAsync("a.svg.tmp", "data", "show", _folder.Write("a.svg.tmp", Experiment), "--svg", _folder["a.svg"]);
     }
@@ -70,6 +73,12 @@ public sealed class InputProtectionTests : IDisposable
         await AssertRejectedAsync(Path.Combine(run, "events.npz"), "time", Path.Combine(run, "experiment.yaml"), "--out", run);
         var other = _folder.Copy(run, "other");
         Assert.Equal(ExitCode.Done, (await Captured.RunAsync("report", run, other, "--out", Path.Combine(run, "report.html"))).Code);
+    }
+
+    private void CreateAlias()
+    {
+        Directory.CreateSymbolicLink(_folder["inner"], "real/inner");
+        Directory.CreateSymbolicLink(_folder["alias"], "inner/..");
     }
 
     private async Task AssertRejectedAsync(string input, params string[] command)

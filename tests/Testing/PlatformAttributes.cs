@@ -3,6 +3,20 @@ using Xunit;
 
 namespace Starling.Testing;
 
+/// <summary>A test of something that Windows lacks, such as "Bash", or reserves for administrators, such as "symbolic links".</summary>
+public sealed class UnixFactAttribute : FactAttribute
+{
+    public UnixFactAttribute(string feature) => Skip = ExplainSkip(feature);
+
+    internal static string? ExplainSkip(string feature) => OperatingSystem.IsWindows() ? $"This test needs Unix for {feature}." : null;
+}
+
+/// <inheritdoc cref="UnixFactAttribute"/>
+public sealed class UnixTheoryAttribute : TheoryAttribute
+{
+    public UnixTheoryAttribute(string feature) => Skip = UnixFactAttribute.ExplainSkip(feature);
+}
+
 /// <summary>A test that needs Linux.</summary>
 public sealed class LinuxFactAttribute : FactAttribute
 {

@@ -8,7 +8,7 @@ public static class SourceTree
     public static string Root { get; } = FindRoot();
 
     /// <summary>The full path of a file or folder.</summary>
-    public static string Path(string path) => System.IO.Path.Combine(Root, path);
+    public static string Path(string path) => System.IO.Path.Combine(Root, path.Replace('/', System.IO.Path.DirectorySeparatorChar));
 
     /// <summary>The full paths of the example files that need no program. ShippedToolTests runs those of the C# project.</summary>
     public static IEnumerable<string> ListExamples() => Directory.GetFiles(Path("examples"), "*.yaml", SearchOption.AllDirectories)

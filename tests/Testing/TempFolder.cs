@@ -8,7 +8,7 @@ public sealed class TempFolder : IDisposable
 #pragma warning restore RS0030
 
     /// <summary>The path of a file in it.</summary>
-    public string this[string name] => System.IO.Path.Combine(Path, name);
+    public string this[string name] => System.IO.Path.Combine(Path, name.Replace('/', System.IO.Path.DirectorySeparatorChar));
 
     public string Write(string name, string text)
     {
@@ -38,12 +38,25 @@ public sealed class TempFolder : IDisposable
         return this[name];
     }
 
+    /// <summary>Deletes a folder, also with the read-only inputs of a run, which Windows would keep.</summary>
+    public static void Delete(string folder)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+            foreach (var file in new DirectoryInfo(folder).GetFiles("*", options).Where(file => file.IsReadOnly))
+                file.IsReadOnly = false;
+        }
+
+        Directory.Delete(folder, recursive: true);
+    }
+
     /// <exception cref="IOException">Something still writes to the folder. There is no second attempt, because that can be a fault.</exception>
     public void Dispose()
     {
         try
         {
-            Directory.Delete(Path, recursive: true);
+            Delete(Path);
         }
         catch (IOException e) when (Directory.Exists(Path))
         {

@@ -88,7 +88,7 @@ public sealed class PaperTableTests : IDisposable
     public async Task ATunedSweep_EndsWithItsTableAndOneFinding_AndSavesTheChosenValues()
     {
         var command = $"run @base.yaml @ours.yaml --seeds 1 {Sweep} --vary data.partition.alpha=2,9 {Tuning} --out @study";
-        using var screen = new StringWriter();
+        using var screen = new CapturedText();
         var terminal = new Terminal(screen, screen, IsInteractive: true) { IsErrorInteractive = true };
         const string Table = @"mean node accuracy in %\n(alpha \d\ntopology .*\n─+\nbase +\d.*\nours +\d.*\n  vs base .*\n\n){2}";
 

@@ -213,8 +213,8 @@ public sealed class StudyCommandTests : IDisposable
 
     private static async Task<(int Code, string Out, string Error)> SearchAsync(string lines, string[] command)
     {
-        using var output = new StringWriter();
-        using var error = new StringWriter();
+        using var output = new CapturedText();
+        using var error = new CapturedText();
         using var input = new StringReader(lines);
         var code = await CommandLine.RunAsync(command, new Terminal(output, error, IsInteractive: false) { In = input });
         return (code, output.ToString(), error.ToString());

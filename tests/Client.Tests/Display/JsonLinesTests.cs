@@ -65,7 +65,7 @@ public sealed class JsonLinesTests : IDisposable
     // Every line is an object: no text beside them, no colours.
     private static async Task<IReadOnlyList<JsonObject>> PrintAsync(params string[] command)
     {
-        var (output, error) = (new StringWriter(), new StringWriter());
+        var (output, error) = (new CapturedText(), new CapturedText());
         Assert.Equal(ExitCode.Done, await CommandLine.RunAsync([.. command, "--json"], new Terminal(output, error, IsInteractive: true)));
         Assert.Equal("", error.ToString());
         return [.. output.ToString().TrimEnd('\n').Split('\n').Select(line => JsonNode.Parse(line)!.AsObject())];

@@ -5,7 +5,7 @@ public sealed class LiveDisplayTests
     [Fact]
     public void Observations_AreShownOnceEach_ThoughTheirNumbersChange()
     {
-        var output = new StringWriter();
+        var output = new CapturedText();
         using (var display = new LiveDisplay(new Terminal(output, TextWriter.Null, IsInteractive: false)))
         {
             display.Started(new("small", "fedavg", 6, 650, 100, 0, []));
@@ -22,7 +22,7 @@ public sealed class LiveDisplayTests
     [InlineData(false)]
     public void WithoutRedrawing_AFindingOfTheSetUp_IsShownBeforeTraining_AndAgainOnlyInTheSummary(bool ends)
     {
-        var output = new StringWriter();
+        var output = new CapturedText();
         var plan = new PlanView("small", "fedavg", 6, 650, 100, 0, ["It leaks."]) { Findings = [new("misleading", "label_leak", "It leaks.")] };
         using (var display = new LiveDisplay(new Terminal(output, TextWriter.Null, IsInteractive: false)))
         {

@@ -26,7 +26,7 @@ public sealed class SummaryTests
 
     private static string Write(RunEnd end, RoundRecord round)
     {
-        using var output = new StringWriter { NewLine = "\n" };
+        using var output = new CapturedText();
         var progress = new RunProgress(new("run", "fedavg", Clients: 4, Parameters: 2, Rounds: 1, DoneRounds: 0, Notes: []));
         progress.Add(round);
         Summary.Write(new Terminal(output, TextWriter.Null, IsInteractive: false), end, progress);

@@ -27,7 +27,7 @@ public sealed class BrokenConnectionTests(ServedFolder served) : IClassFixture<S
         using var relay = new Relay(new(served.Url));
         using var server = new ServerConnection(relay.Address, null, _patience);
         var (_, id, _) = await served.RunAsync("submit", served.Write("silent.yaml", Long));
-        using var errors = new StringWriter();
+        using var errors = new CapturedText();
         using var display = new Recorded(whenRound: 20, relay.FallSilent);
 
         var code = await new RemoteWatch(new(TextWriter.Null, errors, IsInteractive: false), display, server)

@@ -76,7 +76,7 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
         served.Hold.HoldAfter(1);
         var folder = Directory.CreateDirectory(served.In("lost")).FullName;
         using var stop = new CancellationTokenSource();
-        using var text = new StringWriter();
+        using var text = new CapturedText();
         using var errors = TextWriter.Synchronized(text);
         var command = new RunCommand(new(TextWriter.Null, errors, IsInteractive: false), Catalogue.BuiltIn).Create();
         Task<int> study;
@@ -107,7 +107,7 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
     {
         Directory.CreateDirectory(folder);
         using var stop = new CancellationTokenSource();
-        using var errors = new StringWriter();
+        using var errors = new CapturedText();
         var command = new RunCommand(new(TextWriter.Null, errors, IsInteractive: false), Catalogue.BuiltIn).Create();
         var parsed = command.Parse([file, "--seeds", "1", "--out", folder, "--server", served.Url]);
         var study = Task.Run(() => parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false }, stop.Token));

@@ -44,7 +44,7 @@ public sealed class RemoteRunsTests(ServedFolder served) : IClassFixture<ServedF
     [Fact]
     public void APauseOfSeveralRuns_IsWrittenOnce_AndAgainWhenItReturns()
     {
-        using var errors = new StringWriter();
+        using var errors = new CapturedText();
         var observer = new Locations();
         var clock = new ManualClock();
         var pauses = new RecentNotices(clock);

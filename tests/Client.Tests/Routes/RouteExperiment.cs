@@ -14,8 +14,8 @@ internal sealed record RouteExperiment(int Seed, string File, string[] Sets, str
     public async Task<(int Code, string Out, string Error)> RunAsync(params string[] args)
     {
         using var program = StartPlugIn();
-        using var output = new StringWriter();
-        using var error = new StringWriter();
+        using var output = new CapturedText();
+        using var error = new CapturedText();
         var code = await CommandLine.RunAsync(args, new(output, error, IsInteractive: false), CreateCatalogue(program));
         return (code, output.ToString(), error.ToString());
     }

@@ -5,7 +5,7 @@ public sealed class StatusAreaTests
     [Fact]
     public async Task AFailingStatus_OnlyWarns()
     {
-        using var errors = new StringWriter();
+        using var errors = new CapturedText();
         var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
         using (new StatusArea(new(TextWriter.Null, errors, IsInteractive: true), Fail))
@@ -38,7 +38,7 @@ public sealed class StatusAreaTests
     [Fact]
     public void AFailingLayout_StillPrintsTheTable()
     {
-        using var output = new StringWriter();
+        using var output = new CapturedText();
         var screen = new Screen { ReadSize = () => throw new InvalidOperationException() };
 
         Tables.Write(new(output, TextWriter.Null, IsInteractive: true) { Screen = screen }, ["accuracy"], [["95.5 %"]]);

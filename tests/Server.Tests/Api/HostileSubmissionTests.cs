@@ -93,7 +93,7 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
     public async Task AnAttachmentThatDoesNotFit_IsNamedWithoutTheServersFolders()
     {
         var error = await IsRefused(
-            StatusCode.InvalidArgument, "inputs/trace.csv: the trace has 1 rounds", Header(Trace("inputs/trace.csv"), RunningServer.Announce("trace.csv", "1,1,1,1,1,1\n"u8.ToArray())), RunningServer.Chunk("1,1,1,1,1,1\n"u8.ToArray()));
+            StatusCode.InvalidArgument, $"{Path.Combine("inputs", "trace.csv")}: the trace has 1 rounds", Header(Trace("inputs/trace.csv"), RunningServer.Announce("trace.csv", "1,1,1,1,1,1\n"u8.ToArray())), RunningServer.Chunk("1,1,1,1,1,1\n"u8.ToArray()));
 
         Assert.DoesNotContain(server.Folder, error);
     }

@@ -21,7 +21,7 @@ public sealed class ClusterGuideTests
     [Fact]
     public void PythonStudy_WritesToTheDataVolume() => Assert.Contains("--out /data/", FindCode("admin run net.py"));
 
-    [Fact]
+    [LinuxFact]
     public void RemedyForAStrictUmask_OpensEveryMount_ButNoSecret()
     {
         using var shell = new SecretsContainer();
@@ -35,7 +35,7 @@ public sealed class ClusterGuideTests
         Assert.Equal("700\n", shell.Run("stat -c %a deploy/secrets"));
     }
 
-    [Fact]
+    [LinuxFact]
     public void FailedBackup_KeepsTheEarlierDump()
     {
         using var shell = new SecretsContainer();

@@ -5,7 +5,7 @@ namespace Starling.Server.Tests.Startup;
 public sealed class ReservedPortsTests
 {
     // The system chooses at random among about 7,000 ports, so 400 released ones would contain a duplicate.
-    [Fact]
+    [LinuxFact]
     public void AReservedPort_IsNotGivenOutAgain()
     {
         using var ports = new ReservedPorts();

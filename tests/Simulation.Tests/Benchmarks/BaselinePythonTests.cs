@@ -2,7 +2,7 @@ namespace Starling.Simulation.Tests.Benchmarks;
 
 public sealed class BaselinePythonTests
 {
-    [Theory]
+    [UnixTheory("the program false")]
     [InlineData("/nowhere/python3", "cannot be started")]
     [InlineData("false", "has no PyTorch")]
     public async Task UnusablePython_IsReportedWithTheRemedy(string interpreter, string problem)
@@ -13,7 +13,7 @@ public sealed class BaselinePythonTests
         Assert.Contains("tests/install.sh", error.Message);
     }
 
-    [Fact]
+    [UnixFact("the programs env and false")]
     public void Baseline_ThatHasEnded_IsReportedWithItsScript()
     {
         using var loop = new BaselinePython("false", "2.0").Start("gpt.py");

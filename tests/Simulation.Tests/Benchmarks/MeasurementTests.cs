@@ -55,7 +55,7 @@ public sealed class MeasurementTests
         Assert.Equal(allowed.Split(':')[1].Split(',').Sum(word => int.PopCount(Convert.ToInt32(word.Trim(), 16))), cores);
     }
 
-    [Fact]
+    [UnixFact("/bin/sh")]
     public async Task Program_IsRunWithOneThreadPerProduct_AndMeasured()
     {
         var ended = await Programs.RunAsync(["/bin/sh", "-c", "echo $OMP_NUM_THREADS; echo bad >&2; sleep 0.3; exit 7"], CancellationToken.None);

@@ -9,7 +9,7 @@ internal static class Verses
         $$"""
         rounds: 4
         parallelism: 1
-        data: { source: text, path: "{{SourceTree.Path("tests/golden/data/l1.txt")}}", context: 8, stride: 5, clients: 4 }
+        data: { source: text, path: '{{SourceTree.Path("tests/golden/data/l1.txt")}}', context: 8, stride: 5, clients: 4 }
         model: { kind: gpt, layers: 1, heads: 2, width: 12 }
         local: { steps: 5, batch_size: 8, learning_rate: 0.01, optimizer: { kind: adamw } }
         algorithm: { name: diloco }

@@ -4,5 +4,7 @@ namespace Starling.Training.Tests.Files;
 internal static class Refusal
 {
     public static void Says(string expected, Func<object?> action) =>
-        Assert.Contains(expected, Assert.Throws<InputException>(action).Message, StringComparison.Ordinal);
+        Assert.Contains(UseSlashes(expected), UseSlashes(Assert.Throws<InputException>(action).Message), StringComparison.Ordinal);
+
+    private static string UseSlashes(string text) => text.Replace(Path.DirectorySeparatorChar, '/');
 }

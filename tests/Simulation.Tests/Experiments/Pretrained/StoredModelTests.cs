@@ -37,7 +37,7 @@ public sealed class StoredModelTests : IDisposable
         var sent = new ResolvedFile(InputAlignment.ForServer(experiment));
         sent.CopyInputs(_folder["served/inputs"], null);
         var unaligned = new ResolvedFile(experiment).Text;
-        Directory.Delete(first.Directory, recursive: true);
+        TempFolder.Delete(first.Directory);
 
         var stored = ExperimentSetup.Load(ExperimentFile.LoadStored(Path.Combine(second.Directory, "experiment.yaml"), null));
         Assert.Equal(second.Setup!.File.Hash, stored.File.Hash);

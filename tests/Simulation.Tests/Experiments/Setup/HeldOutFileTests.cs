@@ -31,7 +31,7 @@ public sealed class HeldOutFileTests : IDisposable
         });
     }
 
-    [Theory]
+    [UnixTheory("symbolic links")]
     [InlineData("./sites/../sites/more/west.csv")]
     [InlineData("link.csv")]
     [InlineData("linked/west.csv")]

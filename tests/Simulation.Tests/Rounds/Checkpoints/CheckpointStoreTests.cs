@@ -68,7 +68,7 @@ public sealed class CheckpointStoreTests : IDisposable
         Save(round: 3, changed: [1, 2]);
         Save(round: 4, changed: [0, 2]);
 
-        Assert.Equal(["rows-4.bin", "state.bin"], Directory.GetFiles(_folder.Path).Select(Path.GetFileName).Order());
+        Assert.Equal(["rows-4.bin", "state.bin"], ListFiles());
         Assert.Equal("round 4: 4 3 4", Loaded(owners: 3));
     }
 
@@ -78,7 +78,7 @@ public sealed class CheckpointStoreTests : IDisposable
         Save(round: 1, changed: [0, 1, 2]);
         Save(round: 2, changed: [0, 1, 2]);
 
-        Assert.Equal(["rows-2.bin", "state.bin"], Directory.GetFiles(_folder.Path).Select(Path.GetFileName).Order());
+        Assert.Equal(["rows-2.bin", "state.bin"], ListFiles());
         Assert.Equal("round 2: 2 2 2", Loaded(owners: 3));
     }
 
@@ -162,4 +162,8 @@ public sealed class CheckpointStoreTests : IDisposable
     }
 
     private long Length(string name) => new FileInfo(Path.Combine(_folder.Path, name)).Length;
+
+    // Windows may list the deleted file of the state cache until it is closed.
+    private IEnumerable<string> ListFiles() => new DirectoryInfo(_folder.Path).GetFiles().Select(file => file.Name)
+        .Where(name => !OperatingSystem.IsWindows() || !name.StartsWith("states-", StringComparison.Ordinal)).Order();
 }

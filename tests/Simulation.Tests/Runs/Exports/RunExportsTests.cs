@@ -88,7 +88,7 @@ public sealed class RunExportsTests : IDisposable
         {
             Then = _ => lengths.Add((
                 new FileInfo(Assert.Single(Directory.GetFiles(_folder.Path, "*tfevents*", SearchOption.AllDirectories))).Length,
-                File.ReadLines(Path.Combine(Path.GetDirectoryName(Metas()[0])!, "metrics", "bytes_up")).Count())),
+                SharedFile.ReadAllText(Path.Combine(Path.GetDirectoryName(Metas()[0])!, "metrics", "bytes_up")).AsSpan().Count('\n'))),
         };
         recorder.Run(Exported("fedavg"));
 

@@ -16,7 +16,8 @@ public sealed class ImagesSourceTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    // Other systems cannot have both "b" and "B".
+    [LinuxFact]
     public void Folders_AreClassesInTheOrderOfTheirNames()
     {
         Write("b/1.png", Png(3, 1, 2, 0, 51, 102, 153, 204, 255));

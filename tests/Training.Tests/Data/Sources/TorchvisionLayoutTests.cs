@@ -26,7 +26,7 @@ public sealed class TorchvisionLayoutTests : IDisposable
         var store = new DataStore(new(_folder.Path, []));
 
         Assert.Equal(name, Assert.Single(DataCatalogue.All, entry => store.Locate(entry) is not null).Name);
-        Assert.Equal(_folder[folder], store.Fetch(DataCatalogue.Find(name)));
+        Assert.Equal(_folder[folder], Path.GetFullPath(store.Fetch(DataCatalogue.Find(name))));
     }
 
     // Python 2 wrote the published files, with strings in place of bytes.
