@@ -111,7 +111,8 @@ if ((Get-Built) -cne (Get-BuildInput)) {
 if (-not (Get-Command dotnet -ErrorAction Ignore)) { Assert-Sdk }
 if ($isTest) {
   # The tests are built with the tool's settings and in its directory, so that src is compiled once for both.
-  dotnet test (Join-Path $root 'Starling.slnx') -c Release --filter 'Category!=Slow' --environment "STARLING_TEST_TOOL=$tool" @toolOptions
+  # The terminal logger would show every line that the tests' servers log.
+  dotnet test (Join-Path $root 'Starling.slnx') -c Release --filter 'Category!=Slow' '-tl:off' --environment "STARLING_TEST_TOOL=$tool" @toolOptions
   exit $LASTEXITCODE
 }
 

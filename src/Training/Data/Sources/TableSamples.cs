@@ -72,7 +72,8 @@ internal static class TableSamples
     }
 
     /// <summary>Says why rows are dropped under these rules.</summary>
-    public static string NameDropped(TableRules rules) => rules.Missing is TableRules.Drop ? "rows with missing values" : "rows without a label";
+    public static string NameDropped(TableRules rules) =>
+        rules.Missing is TableRules.Drop ? "rows with missing values" : "rows without a label";
 
     public static IEnumerable<string> DescribeUnused(Relabelling? relabelling) => relabelling?.Unused is [_, ..] unused
         ? [$"data.relabel: no sample has the label {Names.List(unused, "labels")}; check the spelling."]
