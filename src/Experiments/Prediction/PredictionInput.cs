@@ -141,7 +141,7 @@ internal sealed record PredictionInput(Dataset Samples, int[] Positions, int Row
         var sparse = encoding.Columns.Where((_, i) => 2 * statistics[i].Count < parsed.Count);
         foreach (var names in sparse.GroupBy(column => column.Categories is null, column => column.Name))
         {
-            var treatment = names.Key ? "filled with the value from training" : "encoded as the category for gaps";
+            var treatment = names.Key ? "filled with the value from training" : "encoded as the category for missing values";
             yield return $"Most cells of these columns are missing, and were {treatment}: {Names.List([.. names], "columns")}. "
                 + "The predictions may be less accurate than in the run.";
         }

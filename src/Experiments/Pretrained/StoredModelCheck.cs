@@ -153,7 +153,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
         var listed = new GapMarkers(current.Table?.MissingValues ?? []);
         var codes = (_trained.Table?.MissingValues ?? []).Where(CsvNumbers.IsNumber);
         if (current.Columns is not null && codes.Where(code => !listed.Contains(code, ',')).ToArray() is [_, ..] lacking)
-            Note($"the model was trained with {Names.List(lacking, "values")} as gaps; if this table has them, set data.missing_values.");
+            Note($"the model was trained with {Names.List(lacking, "values")} as missing values; if they occur, set data.missing_values.");
     }
 
     private void CheckNormalisation()

@@ -48,7 +48,7 @@ internal sealed class GapMarkers
         var count = values.Count(markers.Contains);
         return count == 0 ? null
             : $"{path}: {count} values are listed in data.missing_values, but are used as numbers, because that key applies only to "
-                + "tables; fill these gaps, or give a CSV file.";
+                + "tables; fill these missing values, or give a CSV file.";
     }
 
     // Python and R write inf, YAML writes .inf, and Java and .NET write Infinity.

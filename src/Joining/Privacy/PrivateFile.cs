@@ -28,7 +28,7 @@ internal sealed class PrivateFile(string path, RowEncoding encoding, Action<stri
         {
             report(
                 $"warning: {all.Count - rows.Length} of {all.Count} rows of {path} do not fit the experiment, and are ignored. The first "
-                + $"is row {all.IndexOf(null) + 1}; check its label, gaps, numbers and quotes. The server is not told.");
+                + $"is row {all.IndexOf(null) + 1}; check its label, missing values, numbers and quotes. The server is not told.");
         }
         else if (rows.Length == 0)
         {
@@ -121,7 +121,7 @@ internal sealed class PrivateFile(string path, RowEncoding encoding, Action<stri
         using var npz = NpzReader.OpenOnly(path, FileFormat.Npz);
         var width = encoding.Input.Features;
         if (encoding.Rules.HasCellRules)
-            throw PrivacyRefusal.ForHeader($"{path}: the experiment has keys for categories or gaps; give a CSV file.");
+            throw PrivacyRefusal.ForHeader($"{path}: the experiment has keys for categories or missing values; give a CSV file.");
         if (npz.Header("X").Shape is not [var count, .. var shape] || !FitsInput(shape) || npz.Header("y").Count != count)
             throw PrivacyRefusal.ForHeader($"{path}: save X with the shape (n, {width}) or (n, channels, height, width), and y with (n).");
         var features = ReadNumbers(npz, "X");

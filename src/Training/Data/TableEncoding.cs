@@ -30,7 +30,7 @@ internal sealed record TableEncoding(IReadOnlyList<EncodedColumn> Columns)
     public static TableEncoding Declare(IEnumerable<FeatureColumn> columns)
     {
         if (columns.FirstOrDefault(column => column is { IsCategorical: true, DeclaredFill: not null }) is { } wrong)
-            throw new InputException($"data.missing: column '{wrong.Name}' is a category, which has a feature for gaps; remove its entry.");
+            throw new InputException($"data.missing: column '{wrong.Name}' is a category, which encodes missing values; remove its entry.");
         return new([.. columns.Select(column => new EncodedColumn(column.Name, column.DeclaredValues, column.DeclaredFill))]);
     }
 

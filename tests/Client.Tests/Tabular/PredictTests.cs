@@ -93,7 +93,7 @@ public sealed class PredictTests : TableWorkspace
         var (_, _, ofHalf) = await Captured.RunAsync("predict", run, Folder.Write("new.csv", "ward,dose\na,\n,3\n"));
 
         Assert.Matches(@"^note: Most cells .* filled with the value from training: '?dose'?\..*$", ofNumbers);
-        Assert.Matches(@"^note: Most cells .* category for gaps: '?ward'?\..*$", ofCategories);
+        Assert.Matches(@"^note: Most cells .* category for missing values: '?ward'?\..*$", ofCategories);
         Assert.Equal("", ofHalf);
         Assert.Contains("not trained on images; give one CSV, Parquet or NPZ", (await Captured.RunAsync("predict", run, Folder.Path)).Error);
     }
