@@ -13,13 +13,16 @@ source tests/runner/wine.sh
 projects=("$@")
 ((${#projects[@]} > 0)) || mapfile -t projects < <(basename -s .Tests tests/*.Tests)
 
-[[ -d $home/sdk ]] || micromamba create -q -y -p "$home/sdk" --platform win-64 -c conda-forge dotnet-sdk=10 dotnet-aspnetcore=10
+[[ -d $home/sdk ]] || micromamba create -q -y -p "$home/sdk" --platform win-64 -c conda-forge dotnet-sdk=10 dotnet-aspnetcore=10 vc14_runtime
 options=(-c Release -v quiet --artifacts-path "$home/suite" -p:StarlingTool=true -p:StarlingDevice=cpu -p:LibtorchPlatform=win-x64
   -p:UseCurrentRuntimeIdentifier=false -p:PublishReadyToRun=false -p:UseAppHost=false)
 dotnet build Starling.slnx "${options[@]}"
 dotnet publish src/Client --no-build -o "$home/suite/tool" "${options[@]}"
 
 start_wine
+# With Wine's own C++ runtime, an exception in libtorch leaves autograd turned off on its thread.
+cp "$home"/sdk/vcruntime140*.dll "$WINEPREFIX/drive_c/windows/system32"
+WINEDLLOVERRIDES+=';vcruntime140,vcruntime140_1=n'
 export WINEPATH=Z:$home/sdk/dotnet DOTNET_ROOT=Z:$home/sdk/dotnet STARLING_TEST_TOOL=Z:$home/suite/tool/starling.dll
 # Otherwise, libtorch's OpenMP runtime asks for a processor topology that Wine does not provide.
 export KMP_AFFINITY=disabled
