@@ -21,8 +21,8 @@ dotnet publish src/Client --no-build -o "$home/suite/tool" "${options[@]}"
 
 start_wine
 # With Wine's own C++ runtime, an exception in libtorch leaves autograd turned off on its thread.
-cp "$home"/sdk/vcruntime140*.dll "$WINEPREFIX/drive_c/windows/system32"
-WINEDLLOVERRIDES+=';vcruntime140,vcruntime140_1=n'
+cp "$home"/sdk/{vcruntime140,msvcp140}*.dll "$WINEPREFIX/drive_c/windows/system32"
+WINEDLLOVERRIDES+=';vcruntime140,vcruntime140_1,msvcp140=n'
 export WINEPATH=Z:$home/sdk/dotnet DOTNET_ROOT=Z:$home/sdk/dotnet STARLING_TEST_TOOL=Z:$home/suite/tool/starling.dll
 # Otherwise, libtorch's OpenMP runtime asks for a processor topology that Wine does not provide.
 export KMP_AFFINITY=disabled
