@@ -46,6 +46,9 @@ public sealed class ModuleFaultTests : IDisposable
         ["changed the buffer 'buffer'"] = CreateKind(() => CreateWithBuffer(zeros(1), (y, seen) => y.PlusInPlace(seen.FillWith(y.shape[0] / 32)))),
     };
 
+    // Under Wine, libtorch for Windows crashes if two threads fail at once.
+    private static readonly string[] _failingThreads = OperatingSystem.IsWindows() ? ["parallelism=1"] : [];
+
     private readonly TempFolder _folder = new();
 
     public static TheoryData<string> Rejected => [.. _rejected.Keys];
@@ -80,7 +83,7 @@ public sealed class ModuleFaultTests : IDisposable
     [MemberData(nameof(Failing))]
     public void AFailureInTraining_EndsTheRunWithOneLine(string expected)
     {
-        var message = Assert.Throws<StarlingException>(() => Parse(_failing[expected], _folder).Run()).Message;
+        var message = Assert.Throws<StarlingException>(() => Parse(_failing[expected], _folder, _failingThreads).Run()).Message;
 
         Assert.Contains(expected, Assert.Single(message.Split('\n')));
     }
@@ -88,7 +91,7 @@ public sealed class ModuleFaultTests : IDisposable
     [Fact]
     public void AFailureOfInputGradients_EndsTheRunToo()
     {
-        var experiment = Parse(_failing["allocate"], _folder, "local.adversarial={ radius: 0.1 }");
+        var experiment = Parse(_failing["allocate"], _folder, ["local.adversarial={ radius: 0.1 }", .. _failingThreads]);
 
         Assert.Contains("the backward pass failed", Assert.Throws<StarlingException>(() => experiment.Run()).Message);
     }
