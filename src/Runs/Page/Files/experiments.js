@@ -28,7 +28,7 @@ function hasExternalClients(run) {
 function nameTime(runs) {
   if (!runs.some(hasExternalClients))
     return "simulated time";
-  return runs.every(hasExternalClients) ? "time in rounds" : "simulated or real time";
+  return runs.every(hasExternalClients) ? "real time" : "simulated or real time";
 }
 
 // The keys that some of the runs have with different values, or that others lack, in their order; name and algorithm aside.

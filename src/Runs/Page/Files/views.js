@@ -17,7 +17,9 @@ function tilesOf(run, views, curves) {
   const [, epsilon, delta] = /^epsilon (\S+) with (delta [^\s,]+)/.exec(views?.guarantee ?? "") ?? [];
   const [staleness, simulated] = [last("staleness_mean"), last("simulated_seconds")];
   const measure = resultKind(run);
-  const time = simulated !== undefined ? [[duration(simulated), nameTime([run])]] : [];
+  // The total time beside it is real time too.
+  const timeName = hasExternalClients(run) ? "time in rounds" : nameTime([run]);
+  const time = simulated !== undefined ? [[duration(simulated), timeName]] : [];
   const tiles = [
     ...epsilon ? [[`ε ${epsilon}`, `with ${delta}${hasExternalClients(run) ? "; simulated, no protection" : ""}`]] : [],
     ...staleness !== undefined ? [...time, [digits(staleness), "mean staleness of the latest updates"]] : [],
