@@ -99,6 +99,6 @@ public sealed class GapMarkerTests : TableWorkspace
         Assert.Contains("2 values are listed in data.missing_values", (await Captured.RunAsync("predict", run, Folder["new.npz"])).Error);
         Assert.Contains("read as 'rate.1'", (await Captured.RunAsync("predict", run, Folder.Write("new.csv", "rate,rate\n1,2\n"))).Error);
         Assert.Contains("'-200' as missing values", string.Concat(Load(Whole, init).Notes));
-        Assert.DoesNotContain("'-200' as missing values", string.Concat(Load($"{Whole}, missing_values: [-200.0]", init).Notes));
+        Assert.DoesNotContain("as missing values", string.Concat(Load($"{Whole}, missing_values: [-200.0]", init).Notes));
     }
 }
