@@ -213,8 +213,10 @@ class Program:
                 yield self._name(file)
 
     def _is_own(self, file: Path) -> bool:
-        inside = self._home in file.parents and not {"site-packages", "dist-packages"} & set(file.parts)
-        return inside and Path(__file__).parents[1] not in file.parents
+        # This test is the quickest, and it excludes PyTorch's thousand modules.
+        if {"site-packages", "dist-packages"} & set(file.parts):
+            return False
+        return self._home in file.parents and Path(__file__).parents[1] not in file.parents
 
     def _name(self, file: str) -> str:
         if Path(file) == self.path and self._package is None:
