@@ -34,7 +34,7 @@ _is_lost = False
 _storages = set()
 _OWNER = os.getpid()
 _ASSERTING = ("nll_loss", "embedding", "index", "gather", "scatter")
-_NOT_DETERMINISTIC = {"aten._adaptive_avg_pool2d_backward.default": "adaptive_avg_pool2d_backward_cuda", "aten.histc.default": "_histc_cuda"}
+_NOT_DETERMINISTIC = {"aten::_adaptive_avg_pool2d_backward": "adaptive_avg_pool2d_backward_cuda", "aten::histc": "_histc_cuda"}
 _has_attention_warned = False
 _backward_errors = []       # a list for each backward pass that is running
 
@@ -69,7 +69,7 @@ def raise_error(error):
 
 
 def alert_if_not_deterministic(operation):
-    kernel = _NOT_DETERMINISTIC.get(str(operation))
+    kernel = _NOT_DETERMINISTIC.get(operation.name())
     if kernel is None or not torch.are_deterministic_algorithms_enabled():
         return
     message = f"{kernel} does not have a deterministic implementation, but you set 'torch.use_deterministic_algorithms(True)'."
@@ -155,32 +155,40 @@ class OnDevice(torch.Tensor):
     def __torch_dispatch__(cls, operation, types, args=(), kwargs=None):
         require_context()
         counts["operations"] += not operation.is_view
-        kwargs = dict(kwargs or {})
         if operation is torch.ops.aten.copy_.default:
             return copy(*args[:2])
-        tensors = []
-        map_tensors(tensors.append, (args, kwargs))
-        if any(not isinstance(t, OnDevice) and t.dim() for t in tensors):
-            raise RuntimeError(f"Expected all tensors to be on the same device, but found at least two devices in {operation}")
+        given = {}
+
+        def take(tensor):
+            if isinstance(tensor, OnDevice):
+                given[id(tensor.host)] = tensor
+                return tensor.host
+            if tensor.dim():
+                raise RuntimeError(f"Expected all tensors to be on the same device, but found at least two devices in {operation}")
+            return tensor
+
+        args = map_tensors(take, args)
+        kwargs = map_tensors(take, kwargs) if kwargs else {}
         leaves_device = kwargs.get("device") is not None and torch.device(kwargs["device"]).type == "cpu"
         if "device" in kwargs:
             kwargs["device"] = torch.device("cpu")
-        result = run_kernel(operation, map_tensors(unwrap, args), map_tensors(unwrap, kwargs))
+        result = run_kernel(operation, args, kwargs)
         if leaves_device:
             count_transfer("downloads", result)
             return result
         counts["scalar_reads"] += isinstance(result, (bool, int, float))
-        given = {id(t.host): t for t in tensors if isinstance(t, OnDevice) and operation._schema.is_mutable}
-        return map_tensors(lambda t: given[id(t)] if id(t) in given else OnDevice(t), result)
+        return map_tensors(lambda t: given[id(t)] if id(t) in given and operation._schema.is_mutable else OnDevice(t), result)
 
 
 def map_tensors(function, value):
     """Replaces the tensors in an operator's arguments or results. PyTorch's tree_map takes longer than most operators."""
+    if isinstance(value, torch.Tensor):
+        return function(value)
     if isinstance(value, (list, tuple)):
         return type(value)([map_tensors(function, item) for item in value])
     if isinstance(value, dict):
         return {key: map_tensors(function, item) for key, item in value.items()}
-    return function(value) if isinstance(value, torch.Tensor) else value
+    return value
 
 
 def unwrap(value):

@@ -10,8 +10,8 @@ import os
 import sys
 
 WORKER, CLIENT = "starling/start.py", "python/join.py"
-# The wrapper of python/tests/second_device_python.py runs the script that it is given.
-COMMAND = sys.argv[1:] if sys.argv[0].endswith("python-with-second-device") else sys.argv
+# python/tests/second_device_python.py runs the script that it is given.
+COMMAND = sys.argv[1:] if sys.argv[0].endswith("second_device_python.py") else sys.argv
 SCRIPT = "/".join(os.path.abspath(COMMAND[0]).split("/")[-2:]) if COMMAND[0].endswith(".py") else ""
 PACKAGE_ROOT = os.path.dirname(os.path.dirname(os.path.realpath(COMMAND[0]))) if SCRIPT == WORKER else ""
 IDLE_SECONDS = 300
@@ -205,7 +205,7 @@ def take_over(request):
 
 def shared_modules():
     """Returns what the fork server imports for this process, or nothing if the process must start as usual."""
-    # torch.optim imports the compiler of PyTorch 2, which takes as long as importing PyTorch.
+    # torch.optim and torchvision import the compiler of PyTorch 2, which takes as long as importing PyTorch.
     with_optimisers = ["torch", "torch._dynamo"]
     if SCRIPT != WORKER:
         return with_optimisers if SCRIPT == CLIENT else []
@@ -217,7 +217,7 @@ def shared_modules():
     # PyTorch imports both when it first computes with the second device of python/tests.
     if os.environ.get("CUDA_VISIBLE_DEVICES") in ("0", "1"):
         return [*with_optimisers, "torch.distributed.tensor"]
-    return with_optimisers if b"optim." in plug_in else ["torch"]
+    return with_optimisers if b"optim." in plug_in or b"torchvision" in plug_in else ["torch"]
 
 
 # Garbage collections take a fifth of the time of importing PyTorch. Workers keep their own settings, because tests measure their memory.
