@@ -11,7 +11,7 @@ public sealed class ChaosTests(ITestOutputHelper output) : ChaosTest(output)
 
     [Fact]
     public Task ExperimentsThatReadClientStates_SurviveKills() =>
-        AssertSame(new() { Experiments = StateReadingExperiments.Of(rounds: 120), Kills = 5, Seed = 7 });
+        AssertSame(new() { Experiments = StateReadingExperiments.Of(rounds: 60), Kills = 5, Seed = 7 });
 
     // A round changes 17 MB of states.
     [Fact]

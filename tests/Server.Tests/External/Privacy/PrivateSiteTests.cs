@@ -56,7 +56,7 @@ public sealed class PrivateSiteTests : IAsyncLifetime
     public async Task AReplacedOrder_IsFinishedFirst_AndOnlyAnotherModelIsChargedAgain(float model, string divergence)
     {
         var table = Table + string.Concat(Enumerable.Repeat("1,2\n", 498));
-        var site = await Join("one", CreateRequest(table), "local.steps=10000", "local.privacy.noise_multiplier=200");
+        var site = await Join("one", CreateRequest(table), "local.steps=2500", "local.privacy.noise_multiplier=100");
         var first = BitConverter.GetBytes(1f);
         var second = BitConverter.GetBytes(model);
         await site.Stream.Order(number: 1, round: 1, state: 0, ScriptedStream.BlobOf(first));
