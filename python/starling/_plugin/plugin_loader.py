@@ -22,6 +22,7 @@ from .._reflection import options
 from .._reflection.construction import converts_options, create_with_options, list_options_of_init
 from .._reflection.method_errors import get_place
 from .._reflection.tracebacks import format_traceback
+from .._reflection.user_code import is_installed_file
 from .._task.task_methods import find_python_reason
 from ..algorithm import Algorithm
 from ..client import Client
@@ -214,7 +215,7 @@ class Program:
 
     def _is_own(self, file: Path) -> bool:
         # This test is the quickest, and it excludes PyTorch's thousand modules.
-        if {"site-packages", "dist-packages"} & set(file.parts):
+        if is_installed_file(file):
             return False
         return self._home in file.parents and Path(__file__).parents[1] not in file.parents
 

@@ -15,6 +15,7 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Callable, Dict, Iterator, List, Optional, Sequence
 
+from .._reflection.user_code import is_installed_file
 from .recorded_imports import RecordedImports
 
 
@@ -78,7 +79,7 @@ class Sources(importlib.abc.MetaPathFinder):
         libraries = []
         for name in sorted((names | {"numpy"}) - {"starling"}):
             module = getattr(sys.modules.get(name), "__dict__", {})
-            if not {"site-packages", "dist-packages"}.isdisjoint(Path(module.get("__file__") or "").parts):
+            if is_installed_file(Path(module.get("__file__") or "")):
                 version = module.get("__version__")
                 libraries.append(f"{name} {version}" if isinstance(version, str) else name)
         return libraries

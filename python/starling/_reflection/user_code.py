@@ -14,12 +14,16 @@ from typing import Any, Container, Dict, Iterable, Iterator, List, Set, Tuple
 _LIBRARY_FOLDERS = {Path(sysconfig.get_path("stdlib")), Path(os.__file__).parent, Path(__file__).parents[1]}
 
 
+def is_installed_file(path: Path) -> bool:
+    """Whether a file belongs to an installed package."""
+    return "site-packages" in path.parts or "dist-packages" in path.parts
+
+
 @functools.lru_cache(maxsize=None)
 def is_user_file(file: str) -> bool:
     """Whether a file belongs neither to Python, nor to an installed package, nor to Starling."""
     path = Path(file)
-    is_installed = "site-packages" in path.parts or "dist-packages" in path.parts
-    return not is_installed and not file.startswith("<frozen") and _LIBRARY_FOLDERS.isdisjoint(path.parents)
+    return not is_installed_file(path) and not file.startswith("<frozen") and _LIBRARY_FOLDERS.isdisjoint(path.parents)
 
 
 def is_user_class(kind: type) -> bool:
