@@ -206,9 +206,9 @@ def take_over(request):
 def shared_modules():
     """Returns what the fork server imports for this process, or nothing if the process must start as usual."""
     # torch.optim and torchvision import the compiler of PyTorch 2, which takes as long as importing PyTorch.
-    with_optimisers = ["torch", "torch._dynamo"]
+    with_compiler = ["torch", "torch._dynamo"]
     if SCRIPT != WORKER:
-        return with_optimisers if SCRIPT == CLIENT else []
+        return with_compiler if SCRIPT == CLIENT else []
     with open(COMMAND[1], "rb") as file:
         plug_in = file.read()
     # A starling.Client must work without PyTorch. Forks share the seed of string hashes, which is right only if the engine has fixed it.
@@ -216,8 +216,8 @@ def shared_modules():
         return []
     # PyTorch imports both when it first computes with the second device of python/tests.
     if os.environ.get("CUDA_VISIBLE_DEVICES") in ("0", "1"):
-        return [*with_optimisers, "torch.distributed.tensor"]
-    return with_optimisers if b"optim." in plug_in or b"torchvision" in plug_in else ["torch"]
+        return [*with_compiler, "torch.distributed.tensor"]
+    return with_compiler if b"optim." in plug_in or b"torchvision" in plug_in else ["torch"]
 
 
 # Garbage collections take a fifth of the time of importing PyTorch. Workers keep their own settings, because tests measure their memory.
