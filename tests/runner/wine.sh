@@ -14,10 +14,17 @@ fail() {
   exit 1
 }
 
-start_wine() {
+stop_wine() {
   # This ends only the processes of this prefix.
-  trap 'wineserver --kill || true' EXIT
+  wineserver --kill || true
+  # `dotnet format` would follow Wine's links to the root and home directories, and search them.
+  find "$WINEPREFIX" -type l -lname '/*' -delete
+}
+
+start_wine() {
+  trap stop_wine EXIT
   [[ -d $WINEPREFIX ]] || wineboot --init >"$home/wineboot.log" 2>&1
+  ln -sfn / "$WINEPREFIX/dosdevices/z:"
   wine --version 2>/dev/null
 }
 
