@@ -22,6 +22,16 @@ public static class Needs
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class SlowAttribute : Attribute, ITraitAttribute;
 
+/// <summary>Marks test methods that take more than ten seconds with all their cases. <c>./starling test --long</c> runs them.</summary>
+[TraitDiscoverer(SuiteDiscoverer.Name, SuiteDiscoverer.Assembly)]
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+public sealed class LongAttribute : Attribute, ITraitAttribute;
+
+/// <summary>Marks the full form of a test, for <c>./starling test --exhaustive</c>. CI runs only its short form.</summary>
+[TraitDiscoverer(SuiteDiscoverer.Name, SuiteDiscoverer.Assembly)]
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+public sealed class ExhaustiveAttribute : Attribute, ITraitAttribute;
+
 /// <summary>Marks tests of the quick suite that take seconds or start processes. <c>./starling test --fast</c> leaves them out.</summary>
 [TraitDiscoverer(SuiteDiscoverer.Name, SuiteDiscoverer.Assembly)]
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
@@ -57,6 +67,8 @@ public sealed class SuiteDiscoverer : ITraitDiscoverer
         ((IReflectionAttributeInfo)traitAttribute).Attribute switch
         {
             IntegrationAttribute => [new("Category", "Integration")],
+            LongAttribute => [new("Category", "Slow"), new("Category", "Long")],
+            ExhaustiveAttribute => [new("Category", "Slow"), new("Category", "Exhaustive")],
             ToolFactAttribute { OnEveryPython: true } or ToolTheoryAttribute { OnEveryPython: true } =>
                 [new("Category", "Slow"), new("Category", "Python")],
             _ => [new("Category", "Slow")],
