@@ -34,6 +34,18 @@ internal static partial class PageCommands
 
         """;
 
+    // The number is taken from the command's first file.
+    private const string TenthOfRounds =
+        """
+        ./starling() {
+          if [[ $1 == run && $2 == examples/*.yaml ]]; then
+            set -- "$@" --set "rounds=$(awk '$1 == "rounds:" { print int(($2 + 9) / 10) }' "$2")"
+          fi
+          command ./starling "$@"
+        }
+
+        """;
+
     // Root needs no user namespace, and then shares the fork server of tests/forking with the other tests.
     private static readonly Lazy<string[]> _namespaces = new(() =>
         TestProcess.Run(new("unshare", ["--net", "true"])).Code == 0 ? ["--net"] : ["--map-root-user", "--net"]);
@@ -48,7 +60,8 @@ internal static partial class PageCommands
     public static bool UsePython(string page) => CodeBlock.In(page).Any(RunsPython);
 
     /// <summary>Runs the commands in an empty directory, to which it adds links to the checkout. Fails if a command does.</summary>
-    public static void Run(string page, string directory)
+    /// <param name="isTenth">Whether examples train only a tenth of their rounds.</param>
+    public static void Run(string page, string directory, bool isTenth = false)
     {
         foreach (var path in Directory.GetFileSystemEntries(SourceTree.Root))
         {
@@ -65,8 +78,9 @@ internal static partial class PageCommands
             return;
         }
 
+        var script = (isTenth ? TenthOfRounds : "") + Script(page);
         var (code, output, errors) = ShippedTool.Start(
-            "unshare", directory, [.. _namespaces.Value, "bash", "-c", Script(page)], ("PATH", searchPath));
+            "unshare", directory, [.. _namespaces.Value, "bash", "-c", script], ("PATH", searchPath));
 
         Assert.True(code == 0, $"{output}\n{errors}");
     }
