@@ -70,6 +70,9 @@ public sealed record Experiment(
     /// </summary>
     public OptionValues? Fitted { get; init; }
 
+    /// <summary>What the overrides with which it was read did to the other keys of its file.</summary>
+    internal OverrideEffects OverrideEffects { get; init; } = new([]);
+
     /// <summary>The rules and findings of its Python workers. Null without a Python plug-in, and until it is loaded.</summary>
     internal PlugInRun? PlugInRun { get; init; }
 

@@ -31,7 +31,17 @@ public class InputException(params IReadOnlyList<string> faults) : StarlingExcep
     public IReadOnlyList<string> Faults { get; } = faults;
 
     /// <summary>Whether an experiment file has a name that the catalogue lacks, and that a plug-in might define.</summary>
-    internal bool HasUnknownName { get; init; }
+    internal bool HasUnknownName { get; private init; }
+
+    /// <summary>The parts of each of <see cref="Faults"/>. One that was thrown as text has neither a place nor a key.</summary>
+    internal IReadOnlyList<InputFault> Details
+    {
+        get => field ?? [.. Faults.Select(text => new InputFault("", "", text))];
+        private init;
+    }
+
+    internal static InputException From(IReadOnlyList<InputFault> details, bool hasUnknownName = false) =>
+        new([.. details.Select(fault => fault.ToString())]) { Details = details, HasUnknownName = hasUnknownName };
 }
 
 /// <summary>A loss or parameter became infinite or NaN.</summary>

@@ -49,6 +49,7 @@ internal sealed class AdviseCommand(Terminal terminal, Catalogue catalogue)
         if (target is { } loss && !double.IsFinite(loss))
             throw new InputException($"--target-loss: expected a finite number, got {loss}.");
         var file = CheckedFile.Load("advise", [parsed.GetValue(_file)!], parsed.GetValue(_sets)!, catalogue).Single();
+        file.WriteOverrideNotes(terminal);
         var task = file.Naming(() => AdviceTask.Create(file.Experiment with { Recent = new() }, parsed.GetValue(_links)!, steps, target));
         var folder = parsed.GetValue(_output) ?? Path.Combine("runs", "advice");
         var adviser = new Adviser(task, Path.GetFullPath(folder), file.Inputs);

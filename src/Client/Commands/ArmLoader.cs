@@ -5,64 +5,102 @@ namespace Starling.Client.Commands;
 internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, StudyFile? former, RunValidator validator)
 {
     private readonly RecentSource _recent = new();
+    private readonly Dictionary<(ArmSource Source, Setting Own), PlannedArm> _loaded = [];
+    private readonly List<string> _notes = [];
 
-    /// <summary>Returns an arm for every file in every setting, setting by setting.</summary>
+    /// <summary>After <see cref="Load"/>, the notes on keys that an arm ignores or does not tune.</summary>
+    public IEnumerable<string> Notes => _notes.Distinct();
+
+    /// <summary>Returns an arm for every file or varied algorithm in every setting, setting by setting.</summary>
     /// <exception cref="InputException">An option or experiment is invalid; all errors of all files and settings.</exception>
     public PlannedArm[] Load(CancellationToken cancellation)
     {
-        var (search, varied) = (Parse(request.Tune, "--tune"), Parse(request.Vary, "--vary"));
-        if (varied.Length > 0)
-        {
-            string[] errors =
-                [.. SweepRules.ErrorsOf(varied, [.. request.Paths.Select(path => TunedIn(path, search))], request.Sets, request.Seeds)];
-            if (errors.Length > 0)
-                throw new InputException(errors);
-        }
-
-        Setting[] settings = [.. SearchedKey.Product(varied).Select(values => new Setting(values))];
-        var unused = new UnusedKeys(settings, (path, setting) => ReadFirstCandidate(path, setting, search)).Find(request.Paths);
-        var loaded = new Dictionary<(string Path, Setting Own), PlannedArm>();
-        var (arms, faults) = (new List<PlannedArm>(), new List<(string Text, string Path, Setting Setting)>());
-        foreach (var (setting, path) in settings.SelectMany(_ => request.Paths, (setting, path) => (setting, path)))
+        var search = Parse(request.Tune, "--tune");
+        var varied = Parse(request.Vary, "--vary");
+        var algorithms = Array.FindAll(varied, key => SweepRules.SelectsAlgorithm(key.Key));
+        ArmSource[] files = [.. request.Paths.Select(path => DescribeFile(path, search))];
+        var sources = RemoveForeignOptions(VariedAlgorithms.Expand(files, algorithms, request.Sets));
+        var settings = ListSettings([.. varied.Except(algorithms)], sources);
+        var unused = new UnusedKeys(settings, ReadFirstCandidate).Find(sources);
+        var faults = new ArmFaults(search, sources.Length, settings.Length);
+        List<PlannedArm> arms = [];
+        foreach (var (setting, source) in settings.SelectMany(_ => sources, (setting, source) => (setting, source)))
         {
             cancellation.ThrowIfCancellationRequested();
             try
             {
-                var own = setting.Without(unused[path]);
-                if (!loaded.TryGetValue((path, own), out var arm))
-                    loaded[(path, own)] = arm = LoadArm(path, own, search);
-                arms.Add(arm with { Setting = setting, UnusedKeys = unused[path] });
+                var own = setting.Without(unused[source]);
+                if (!_loaded.TryGetValue((source, own), out var arm))
+                    _loaded[(source, own)] = arm = LoadArm(source, own);
+                arms.Add(arm with { Setting = setting, UnusedKeys = unused[source] });
             }
             catch (InputException e)
             {
-                faults.AddRange(e.Faults.Select(fault => (SearchedKey.Named(fault, search), path, setting)));
+                faults.Add(e, source, setting);
             }
         }
 
-        return faults.Count == 0 ? [.. arms] : throw new InputException(
-        [
-            .. from same in faults.GroupBy(fault => fault.Text)
-               let paths = same.Select(fault => fault.Path).Distinct()
-               select Located(same.Key, [.. paths], [.. same.Select(fault => fault.Setting).Distinct()], settings.Length),
-        ]);
+        faults.ThrowIfAny();
+        return [.. arms];
     }
 
-    /// <summary>Returns the arguments that the study's supplement needs.</summary>
+    /// <summary>After <see cref="Load"/>, returns the arguments that the study's supplement needs.</summary>
     public StudyInvocation DescribeInvocation()
     {
         var files = from path in request.Paths
                     let name = request.Launcher is null ? null : NameOf(path)
                     let arm = FindLauncherArm(path)
-                    select new InvokedFile(Path.GetFullPath(path), name, arm?.Sets ?? [], arm?.Tune ?? []);
+                    select new InvokedFile(Path.GetFullPath(path), name, arm?.Sets ?? [], arm?.Tune ?? [], ListIgnoredKeys(path));
         return new([.. files], request.Sets, request.Tune, request.Vary);
     }
 
-    // An error in a varied value also names the files that reject it. An error in a file also names the first setting that causes it.
-    private string Located(string fault, string[] paths, Setting[] settings, int allSettings)
+    // The untuned experiment counts too, because it breaks ties between candidates.
+    private string[] ListIgnoredKeys(string path)
     {
-        if (settings[0].Values.Any(value => fault.StartsWith($"--set {value.Key}={value.Value}: ", StringComparison.Ordinal)))
-            return $"--vary{fault["--set".Length..]}{(paths.Length < request.Paths.Length ? $" (in {string.Join(", ", paths)})" : "")}";
-        return settings.Length < allSettings ? $"{fault} (with {settings[0]})" : fault;
+        var arms = _loaded.Where(arm => arm.Key.Source.Path == path).Select(arm => arm.Value);
+        var experiments = arms.SelectMany(arm => arm.Candidates.Select(one => one.Experiment).Append(arm.Untuned ?? arm.Experiment));
+        var ignored = experiments.Select(experiment => experiment.OverrideEffects.IgnoredKeys).ToArray();
+        return [.. ignored[0].Where(key => ignored.All(keys => keys.Contains(key)))];
+    }
+
+    private ArmSource DescribeFile(string path, SearchedKey[] search)
+    {
+        var source = new ArmSource(path, NameOf(path), ListSets(path));
+        try
+        {
+            var ofLauncher = Parse(FindLauncherArm(path)?.Tune ?? [], "tune");
+            return source with { Tuned = [.. ExperimentFile.LoadSearch(path), .. ofLauncher, .. search] };
+        }
+        catch (InputException e)
+        {
+            return source with { Failure = e };
+        }
+    }
+
+    private ArmSource[] RemoveForeignOptions(ArmSource[] sources)
+    {
+        var options = new TunedOptions(sources, catalogue);
+        List<ArmSource> reduced = [];
+        foreach (var source in sources)
+        {
+            var foreign = options.FindForeign(source);
+            _notes.AddRange(foreign.Select(key => $"{source.Name} has no {key.Key}, so that key is tuned only in other arms."));
+            reduced.Add(source with { Tuned = [.. source.Tuned.Except(foreign)] });
+        }
+
+        return [.. reduced];
+    }
+
+    private Setting[] ListSettings(SearchedKey[] varied, ArmSource[] sources)
+    {
+        if (varied.Length > 0)
+        {
+            string[] errors = [.. SweepRules.ErrorsOf(varied, [.. sources.Select(source => source.Tuned)], request.Sets, request.Seeds)];
+            if (errors.Length > 0)
+                throw new InputException(errors);
+        }
+
+        return [.. SearchedKey.Product(varied).Select(values => new Setting(values))];
     }
 
     private SearchedKey[] Parse(string[] texts, string option) => [.. texts.Select(text => AsMeant(SearchedKey.Parse(text, option)))];
@@ -77,52 +115,47 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
 
     private bool AcceptsValue(string path, SearchedKey key)
     {
+        var assignment = $"{key.Key}={key.Values[0]}";
         try
         {
-            _ = ExperimentFile.Load(path, [.. ListSets(path, Setting.None), $"{key.Key}={key.Values[0]}"], catalogue);
+            _ = ExperimentFile.Load(path, [.. ListSets(path), SearchedKey.Ignored, assignment], catalogue);
             return true;
         }
         catch (InputException e)
         {
-            return !e.Faults.Any(fault => fault.StartsWith($"--set {key.Key}=", StringComparison.Ordinal));
+            return e.Details.All(fault => fault.Override != assignment);
         }
     }
 
-    private string[] ListSets(string path, Setting setting) =>
-    [
-        .. FindLauncherArm(path)?.Sets ?? [],
-        .. request.Sets,
-        SearchedKey.Ignored,
-        .. setting.Values.Select(value => $"{value.Key}={value.Value}"),
-    ];
+    private string[] ListSets(string path) => [.. FindLauncherArm(path)?.Sets ?? [], .. request.Sets];
 
     private LauncherArm? FindLauncherArm(string path) => request.Launcher?.Files.GetValueOrDefault(path);
 
-    private Experiment? ReadFirstCandidate(string path, Setting setting, SearchedKey[] search) =>
-        ReadIfValid(path, [.. ListSets(path, setting), .. TunedIn(path, search).Select(key => $"{key.Key}={key.Values[0]}")]);
+    private Experiment? ReadFirstCandidate(ArmSource source, Setting setting) =>
+        ReadIfValid(source.Path, [.. source.ListSets(setting), .. source.Tuned.Select(key => $"{key.Key}={key.Values[0]}")]);
 
-    private SearchedKey[] TunedIn(string path, SearchedKey[] search) =>
-        [.. ExperimentFile.LoadSearch(path), .. Parse(FindLauncherArm(path)?.Tune ?? [], "tune"), .. search];
-
-    private PlannedArm LoadArm(string path, Setting setting, SearchedKey[] search)
+    private PlannedArm LoadArm(ArmSource source, Setting setting)
     {
-        var sets = ListSets(path, setting);
-        var values = SearchedKey.Combinations(TunedIn(path, search));
+        if (source.Failure is { } failure)
+            throw failure;
+        var path = source.Path;
+        var sets = source.ListSets(setting);
+        var values = SearchedKey.Combinations(source.Tuned);
         var triesSeeds = values.DistinctBy(one => one.GetValueOrDefault("seed")).Count() > 1;
         CheckedFile[] files = [.. values.Select(one => LoadCandidate(path, sets, one, triesSeeds))];
         var candidates = values.Zip(files, (one, file) => new Candidate(one, file.Experiment));
-        var arm = new PlannedArm(NameOf(path), Path.GetFileName(path), [.. candidates])
+        var arm = new PlannedArm(source.Name, Path.GetFileName(path), [.. candidates])
         {
             Setting = setting,
             Untuned = values[0].Count > 0 ? ReadIfValid(path, sets) : null,
         };
-        ValidateRuns(arm, files);
+        ValidateRuns(arm, files, setting.Qualify(source.AlgorithmOverride is null ? arm.File : arm.Name));
+        _notes.AddRange(files.SelectMany(file => file.Experiment.OverrideEffects.Notes).Select(note => $"{arm.File}: {note}"));
         return arm;
     }
 
-    private void ValidateRuns(PlannedArm arm, CheckedFile[] files)
+    private void ValidateRuns(PlannedArm arm, CheckedFile[] files, string label)
     {
-        var label = arm.Setting.Qualify(arm.File);
         var before = former?.Arms.FirstOrDefault(
             one => one.Name == arm.Name && former.SettingOf(one).Without(one.UnusedKeys ?? []) == arm.Setting);
         var finished = before?.Runs.Count ?? 0;

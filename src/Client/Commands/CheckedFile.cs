@@ -23,7 +23,7 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
         Func<string, string[], Catalogue, Experiment>? read = null)
     {
         read ??= ExperimentFile.Load;
-        var (files, faults) = (new List<CheckedFile>(), new List<string>());
+        var (files, faults) = (new List<CheckedFile>(), new List<InputFault>());
         foreach (var path in paths)
         {
             try
@@ -35,16 +35,23 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
             }
             catch (InputException e)
             {
-                faults.AddRange(e.Faults);
+                faults.AddRange(e.Details);
                 if (e.HasUnknownName && catalogue.Program is null && ProgramOf(path) is { } program)
                 {
                     var name = System.IO.Path.GetFileName(program);
-                    faults.Add($"{path}: if the unknown name is defined in {name}, run `starling {command} {program} {path}`.");
+                    faults.Add(new(path, "", $"if the unknown name is defined in {name}, run `starling {command} {program} {path}`."));
                 }
             }
         }
 
-        return faults.Count == 0 ? files : throw new InputException(faults);
+        return faults.Count == 0 ? files : throw InputException.From(faults);
+    }
+
+    /// <summary>Prints the keys that overrides have ruled out, for a command that does not show the notes of a run.</summary>
+    public void WriteOverrideNotes(Terminal terminal)
+    {
+        foreach (var note in Experiment.OverrideEffects.Notes)
+            terminal.Error.WriteLine($"note: {note}");
     }
 
     /// <summary>Returns the file as one process runs it, which ignores <c>federation.test_bed</c>.</summary>

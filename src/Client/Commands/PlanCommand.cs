@@ -88,13 +88,16 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
 
     private void PlanStudy(ParseResult parsed, StudyRequest request, CancellationToken cancellation)
     {
+        var loader = new ArmLoader(request, catalogue, former: null, new(seeds: 1, cancellation));
         StudyDuration study;
         using (ShowStatus(parsed))
         {
-            var arms = new ArmLoader(request, catalogue, former: null, new(seeds: 1, cancellation)).Load(cancellation);
+            var arms = loader.Load(cancellation);
             study = StudyDuration.Measure(arms, request.Seeds, cancellation);
         }
 
+        foreach (var note in loader.Notes)
+            terminal.Error.WriteLine($"note: {note}");
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, new { Duration = study });
         else

@@ -38,8 +38,8 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
             if (errors.Count == 0)
                 continue;
             if (index == 0 && (seeds == 1 || errors.SequenceEqual(FindErrors(file, file.Experiment with { Seed = seed + 1 }, label))))
-                throw new InputException(errors);
-            throw new InputException([.. errors.Select(error => $"{error} (at seed {seed})")]);
+                throw InputException.From(errors);
+            throw InputException.From([.. errors.Select(error => error.AddContext($"at seed {seed}"))]);
         }
     }
 
@@ -53,7 +53,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
             throw new InputException($"{label}: tuning needs a validation split, which external clients do not make; use --vary instead.");
         var trial = Search.Trial(file.Experiment, _firstSeed ??= file.Experiment.Seed);
         if (FindErrors(file, trial, label) is [_, ..] errors)
-            throw new InputException([.. errors.Select(error => $"{error} (in a tuning run, at seed {trial.Seed})")]);
+            throw InputException.From([.. errors.Select(error => error.AddContext($"in a tuning run, at seed {trial.Seed}"))]);
     }
 
     // In a sweep, one note often applies to every setting.
@@ -71,7 +71,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
             _evaluationCosts.Add(cost);
     }
 
-    private IReadOnlyList<string> FindErrors(CheckedFile file, Experiment experiment, string label)
+    private IReadOnlyList<InputFault> FindErrors(CheckedFile file, Experiment experiment, string label)
     {
         cancellation.ThrowIfCancellationRequested();
         try
@@ -92,7 +92,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
         }
         catch (InputException e)
         {
-            return e.Faults;
+            return e.Details;
         }
     }
 }

@@ -58,12 +58,14 @@ internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, IRem
         string[] tuned = [.. values.Select(value => $"{value.Key}={YamlOf(value.Value)}")];
         try
         {
-            return CheckedFile.Load("run", [path], [.. sets, SearchedKey.Ignored, .. tuned], catalogue, _recent).Single().Experiment;
+            var file = CheckedFile.Load("run", [path], [.. sets, SearchedKey.Ignored, .. tuned], catalogue, _recent).Single();
+            foreach (var note in file.Experiment.OverrideEffects.Notes.Where(_warned.Add))
+                terminal.Error.WriteLine($"note: {note}");
+            return file.Experiment;
         }
         catch (InputException e)
         {
-            throw new InputException([.. e.Faults.Select(fault =>
-                tuned.Aggregate(fault, (text, value) => text.Replace($"--set {value}: ", $"{place}: ", StringComparison.Ordinal)))]);
+            throw InputException.From([.. e.Details.Select(fault => tuned.Contains(fault.Override) ? fault.MoveTo(place) : fault)]);
         }
     }
 

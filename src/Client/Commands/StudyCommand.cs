@@ -42,7 +42,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             findings = await Task.Run(() => study.CheckStoredRuns(TimeProvider.System, cancellation), cancellation);
         }
 
-        foreach (var note in validator.Notes.Concat(findings.Notes))
+        foreach (var note in loader.Notes.Concat(validator.Notes).Concat(findings.Notes))
             terminal.Error.WriteLine($"note: {note}");
         if (forecast.CountRuns(RunAction.Keep) < forecast.Runs && validator.EvaluationNote is { } evaluation)
             terminal.Error.WriteLine($"note: {evaluation}");

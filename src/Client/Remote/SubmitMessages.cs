@@ -21,6 +21,7 @@ internal static class SubmitMessages
         if (file.NeedsProgram)
             header.OpenedFiles.Add(ListImportHashes(program));
         header.ModuleFindings.Add(file.ModuleFindings);
+        header.OverrideNotes.Add(file.OverrideNotes);
         var archive = PackCode(program, server);
         if (archive.Length > 0)
         {

@@ -7,7 +7,7 @@ public static class ExperimentFile
     public const int MaxBytes = 1 << 20;
 
     /// <summary>What the errors of <see cref="Check"/> name in place of a file.</summary>
-    internal const string PlaceInCode = "experiment";
+    private const string PlaceInCode = "experiment";
 
     /// <summary>Reads an experiment file, fills in the defaults and validates it.</summary>
     /// <param name="path">Path of the file. Error messages show it as given.</param>
@@ -32,6 +32,16 @@ public static class ExperimentFile
     /// <summary>Reads the hyperparameter grid from the file's <c>tune</c> section.</summary>
     /// <exception cref="InputException">The file cannot be read, or the section is wrong.</exception>
     internal static IReadOnlyList<SearchedKey> LoadSearch(string path) => SearchedKey.Read(ReadText(path), path);
+
+    /// <summary>Returns <c>algorithm.name</c>, or null if there is none. The experiment need not be valid.</summary>
+    /// <exception cref="InputException">The file cannot be read.</exception>
+    internal static string? FindAlgorithmName(string path, IReadOnlyList<string> overrides)
+    {
+        var place = new Place(path, 0);
+        var root = YamlReader.Read(ReadText(path), _ => place, new()) as MapNode ?? new(place, []);
+        root = overrides.Aggregate(root, (node, set) => Overrides.Apply(node, set, new()));
+        return (root.Find("algorithm", "name") as ScalarNode)?.Text;
+    }
 
     /// <summary>
     /// Reads the experiment of a run directory. Validation rules that were added after the run started do not prevent it from resuming.
@@ -79,7 +89,8 @@ public static class ExperimentFile
         // A program may allow less memory than a file, whose smallest unit is a megabyte.
         var text = ResolvedExperimentWriter.Write(experiment with { MaxMemory = null }, path => path);
         var file = YamlReader.Read(text, _ => place, faults);
-        Read((MapNode)file!, new(Directory.GetCurrentDirectory(), faults), faults, experiment.Catalogue, isTestBed);
+        var reader = new SectionReader(new(Directory.GetCurrentDirectory(), faults), faults);
+        Read((MapNode)file!, reader, faults, experiment.Catalogue, isTestBed);
     }
 
     /// <summary>Parses a <c>topology</c> section from command-line arguments.</summary>
@@ -111,7 +122,7 @@ public static class ExperimentFile
         var isModule = catalogue.Models.Any(entry => entry.Name == kind.Text && ModuleKeys.HasBackend(entry));
         if (!isModule || model.Find(key) is not ScalarNode { Text: ModuleKeys.Native })
             return map;
-        return Overrides.Put(map, ["model"], model with { Entries = [.. model.Entries.Where(entry => entry.Key != key)] });
+        return Overrides.Remove(map, ["model", key]);
     }
 
     private static Experiment ParseSubmitted(string text, string folder, Catalogue catalogue, RunRules rules)
@@ -142,10 +153,12 @@ public static class ExperimentFile
             map = WithoutRecordedBackend(map, catalogue);
         map = SearchedKey.Without(overrides.Aggregate(map, (node, set) => Overrides.Apply(node, set, faults)), faults);
         map = WithClientsOfGraph(map, values, catalogue);
-        var file = Read(WithOwnTraining(map, catalogue), values, faults, catalogue);
+        var reader = new SectionReader(values, faults);
+        var file = Read(WithOwnTraining(map, catalogue), reader, faults, catalogue);
         var experiment = (Experiment)RecordBinder.Bind(typeof(Experiment), file) with
         {
             Catalogue = catalogue,
+            OverrideEffects = reader.OverrideEffects,
             Origin = values.TakesInputsOnly && IsResolved(map) ? RunOrigins.ForResolvedSubmission(faults.Rules) : faults.Rules,
         };
         if (catalogue.Models.Named(experiment.Model.Kind).HasOwnStart && !file.Has("model.init"))
@@ -154,7 +167,7 @@ public static class ExperimentFile
             experiment = experiment with { Local = experiment.Local.Keeping() };
         if (experiment.SecureAggregation is not null && !file.Has("federation.min_clients"))
             experiment = experiment with { Federation = experiment.Federation with { MinClients = SecureAggregationSection.LeastClients } };
-        return experiment.Name is null ? experiment with { Name = NameOf(path) } : experiment;
+        return experiment.Name is null ? experiment with { Name = MakeName(Path.GetFileNameWithoutExtension(path)) } : experiment;
     }
 
     // Where data.clients is required but missing, a graph file supplies it, so that a sweep can cover graphs of different sizes.
@@ -182,16 +195,17 @@ public static class ExperimentFile
             .Aggregate(map, (root, pair) => Overrides.Put(root, ["local", pair.Key], new ScalarNode(map.Place, pair.Value, Plain: true)));
     }
 
-    private static SectionValues Read(MapNode map, ValueReader values, ErrorList faults, Catalogue catalogue, bool isTestBed = false)
+    private static SectionValues Read(MapNode map, SectionReader reader, ErrorList faults, Catalogue catalogue, bool isTestBed = false)
     {
-        var file = new SectionReader(values, faults).Read(ExperimentSchema.Root(catalogue), map, "");
+        var file = reader.Read(ExperimentSchema.Root(catalogue), map, "");
         Components.Validate(file, faults, isTestBed);
         return faults.IsEmpty ? file : throw faults.ToException();
     }
 
-    private static string NameOf(string path)
+    /// <summary>Turns any text into a valid value of the key <c>name</c>.</summary>
+    internal static string MakeName(string text)
     {
-        var name = Regex.Replace(Path.GetFileNameWithoutExtension(path).ToLowerInvariant(), "[^a-z0-9-]+", "-");
+        var name = Regex.Replace(text.ToLowerInvariant(), "[^a-z0-9-]+", "-");
         return name.Any(char.IsAsciiLetterOrDigit) ? name : "experiment";
     }
 

@@ -8,7 +8,7 @@ public static partial class ExperimentPlaces
     /// <param name="path">Path of the experiment file. Error messages show it as given.</param>
     /// <param name="overrides">The <c>key=value</c> overrides with which the experiment was read.</param>
     public static InputException Name(InputException failure, string path, IReadOnlyList<string> overrides) =>
-        new([.. failure.Faults.Select(fault => $"{PlaceOf(path, overrides, fault)}: {fault}")]);
+        InputException.From([.. failure.Faults.Select(fault => PlaceOf(path, overrides, fault).CreateFault("", fault))]);
 
     private static Place PlaceOf(string path, IReadOnlyList<string> overrides, string fault)
     {

@@ -6,7 +6,7 @@ internal static class Overrides
     /// <summary>The document with one key replaced or added; unchanged after a fault.</summary>
     public static MapNode Apply(MapNode root, string assignment, ErrorList faults)
     {
-        var place = new Place($"--set {assignment}", 0);
+        var place = new Place($"--set {assignment}", 0) { Override = assignment };
         var equals = assignment.IndexOf('=', StringComparison.Ordinal);
         var keys = equals < 0 ? [] : assignment[..equals].Trim().Split('.');
         if (keys.Length is 0 or > 8 || keys.Contains(""))
@@ -25,7 +25,19 @@ internal static class Overrides
         var name = keys[0];
         var old = map.Entries.FirstOrDefault(e => e.Key == name);
         var inner = keys.Length == 1 ? value : Put(old?.Value as MapNode ?? new MapNode(value.Place, []), keys[1..], value);
-        var entry = new MapEntry(name, keys.Length == 1 || old is null ? value.Place : old.Place, inner);
+        var entry = new MapEntry(name, keys.Length == 1 || old is null ? value.Place : old.Place, inner)
+        {
+            ValueInFile = old is { Place.IsOverride: false } ? old.Value : old?.ValueInFile,
+        };
         return map with { Entries = old is null ? [.. map.Entries, entry] : [.. map.Entries.Select(e => e == old ? entry : e)] };
+    }
+
+    /// <summary>The mapping without the value at a path of keys.</summary>
+    public static MapNode Remove(MapNode map, ReadOnlySpan<string> keys)
+    {
+        var name = keys[0];
+        if (keys.Length == 1)
+            return map with { Entries = [.. map.Entries.Where(entry => entry.Key != name)] };
+        return map.Find(name) is MapNode inner ? Put(map, [name], Remove(inner, keys[1..])) : map;
     }
 }

@@ -43,14 +43,6 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
             ? (kind, options)
             : (LabelOf(value), []);
 
-    /// <summary>Names an option in a fault as it was typed: a value that is tried is set like any other.</summary>
-    /// <param name="fault">The message.</param>
-    /// <param name="keys">What the command line tries.</param>
-    public static string Named(string fault, IReadOnlyList<SearchedKey> keys) =>
-        keys.FirstOrDefault(key => fault.StartsWith($"--set {key.Key}=", StringComparison.Ordinal)) is { } typed
-            ? $"--tune {typed.Key}={string.Join(',', typed.Values)}{fault[fault.IndexOf(": ", StringComparison.Ordinal)..]}"
-            : fault;
-
     /// <summary>Reads the section of a file; none where it has no such section, or is no experiment file.</summary>
     /// <param name="text">The YAML text.</param>
     /// <param name="path">Names it in messages.</param>

@@ -3,11 +3,17 @@ namespace Starling.Experiments.Reading;
 /// <summary>Reads mappings by their table of keys: unknown, missing, wrong and surplus keys become faults.</summary>
 internal sealed class SectionReader(ValueReader values, ErrorList faults)
 {
+    private readonly RuledOutKeys _ruledOut = new(faults);
+
+    /// <summary>What overrides did to the mappings that were read.</summary>
+    public OverrideEffects OverrideEffects => _ruledOut.Effects;
+
     /// <summary>Reads a mapping at a dotted path ("" for the root).</summary>
     public SectionValues Read(SectionSpec spec, MapNode map, string path)
     {
         var section = new SectionValues(spec, map.Place);
         var isKindKnown = ReadSelector(section, map, path);
+        map = _ruledOut.RemoveFrom(map, section, path);
         var allowed = (IReadOnlyList<Option>)[.. section.Kind?.Options ?? [], .. spec.Keys];
         foreach (var key in allowed)
             section.Keys[key.Name] = ReadKey(key, map, Join(path, key.Name));

@@ -30,6 +30,7 @@ public sealed partial class ResolvedFile
         Text = ResolvedExperimentWriter.Write(experiment, path => Find(path) is { } input ? $"inputs/{input.Name}" : "../..");
         Hash = HashOf(WithoutIdle(Text));
         HashWithoutRounds = HashOf(WithoutRounds(WithoutIdle(Text)));
+        OverrideNotes = [.. experiment.OverrideEffects.Notes];
         Program = PlugInUse.FindProgram(experiment);
         NeedsProgram = graph is null ? Program is not null : PlugInUse.IsNeededBesideModel(experiment);
         if (graph is not null)
@@ -38,6 +39,9 @@ public sealed partial class ResolvedFile
 
     /// <summary>In a submission, the findings on the code of a translated module, which a server cannot make.</summary>
     internal IReadOnlyList<string> ModuleFindings { get; init; } = [];
+
+    /// <summary>The notes on keys that overrides have ruled out, and that the text therefore lacks.</summary>
+    internal IReadOnlyList<string> OverrideNotes { get; }
 
     /// <summary>The plug-in that defines something that the experiment uses, or null.</summary>
     internal ProgramSource? Program { get; }

@@ -97,7 +97,7 @@ public sealed record RunSetup
     /// </summary>
     public IReadOnlyList<string> Notes =>
     [
-        .. InputNotes,
+        .. Experiment.OverrideEffects.Notes, .. InputNotes,
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.Rules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
         .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere, .. DeviceNotes,
         .. Time?.Times?.Network?.Edges?.Notes ?? [], .. CorrectionRecord.DescribeMissing(this),

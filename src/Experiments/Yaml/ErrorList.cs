@@ -4,24 +4,25 @@ namespace Starling.Experiments.Yaml;
 /// <param name="rules">The rules of the experiment, or null for a new one.</param>
 internal sealed class ErrorList(RunRules? rules = null)
 {
-    private readonly List<(Place Place, string Message)> _faults = [];
+    private readonly List<(Place Place, InputFault Fault)> _faults = [];
 
     public bool IsEmpty => _faults.Count == 0;
 
     public RunRules Rules { get; } = rules ?? RunRules.Current;
 
     /// <summary>The messages <c>place: key: problem</c>: those of the file by line, then those of the command line.</summary>
-    public IReadOnlyList<string> Messages =>
-        [.. _faults.OrderBy(f => f.Place.Line == 0).ThenBy(f => f.Place.Line).Select(f => f.Message).Distinct()];
+    public IReadOnlyList<string> Messages => [.. SortedFaults.Select(fault => fault.ToString())];
+
+    private InputFault[] SortedFaults =>
+        [.. _faults.OrderBy(f => f.Place.Line == 0).ThenBy(f => f.Place.Line).Select(f => f.Fault).Distinct()];
 
     /// <inheritdoc cref="InputException.HasUnknownName"/>
     public bool HasUnknownName { get; set; }
 
-    public InputException ToException() => new(Messages) { HasUnknownName = HasUnknownName };
+    public InputException ToException() => InputException.From(SortedFaults, HasUnknownName);
 
     /// <summary>Adds a fault; <paramref name="key"/> is empty where the file as a whole is meant.</summary>
-    public void Add(Place place, string key, string problem) =>
-        _faults.Add((place, key == "" ? $"{place}: {problem}" : $"{place}: {key}: {problem}"));
+    public void Add(Place place, string key, string problem) => _faults.Add((place, place.CreateFault(key, problem)));
 
     /// <summary>As <see cref="Add"/>, for a refusal that came after experiments had been stored: it leaves those alone.</summary>
     public void AddLater(Place place, string key, string problem)

@@ -22,12 +22,23 @@ internal sealed record MapNode(Place Place, IReadOnlyList<MapEntry> Entries) : N
 }
 
 /// <summary>One entry of a mapping; <paramref name="Place"/> is where its key stands.</summary>
-internal sealed record MapEntry(string Key, Place Place, Node Value);
+internal sealed record MapEntry(string Key, Place Place, Node Value)
+{
+    /// <summary>The file's own value, if an override has replaced it; otherwise null.</summary>
+    public Node? ValueInFile { get; init; }
+}
 
 /// <summary>Where something stands: a line of a file, or a <c>--set</c> of the command line.</summary>
 /// <param name="Source">The file as the user named it, or the whole <c>--set</c>.</param>
 /// <param name="Line">Line, 1-based; 0 where lines mean nothing.</param>
 internal sealed record Place(string Source, int Line)
 {
+    /// <summary>The override <c>key=value</c>, or null in a file.</summary>
+    public string? Override { get; init; }
+
+    public bool IsOverride => Override is not null;
+
+    public InputFault CreateFault(string key, string problem) => new(ToString(), key, problem) { Override = Override };
+
     public override string ToString() => Line > 0 ? $"{Source}:{Line}" : Source;
 }

@@ -10,12 +10,18 @@ internal static class ProtoMapping
         file.Name, file.Length <= long.MaxValue ? (long)file.Length : long.MaxValue, file.Sha256.ToByteArray());
 
     /// <exception cref="InputException">The header exceeds the limits of the protocol.</exception>
-    public static RunFinding[] ReadFindings(SubmitHeader header)
+    public static RunFinding[] ReadFindings(SubmitHeader header) =>
+    [
+        .. ReadWarnings("override_notes", Topics.Overrides, [.. header.OverrideNotes]),
+        .. ReadWarnings("module_findings", Topics.PlugIn, [.. header.ModuleFindings]),
+    ];
+
+    private static IEnumerable<RunFinding> ReadWarnings(string field, string topic, string[] texts)
     {
         const int MaxCount = 64, MaxLength = 4096;
-        if (header.ModuleFindings.Count > MaxCount || header.ModuleFindings.Any(text => text.Length > MaxLength))
-            throw new InputException($"module_findings: send at most {MaxCount} sentences, each of at most {MaxLength} characters.");
-        return [.. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, header.ModuleFindings)];
+        if (texts.Length > MaxCount || texts.Any(text => text.Length > MaxLength))
+            throw new InputException($"{field}: send at most {MaxCount} sentences, each of at most {MaxLength} characters.");
+        return RunFinding.CreateAll(Severities.Warning, topic, texts);
     }
 
     public static Finding ToProto(this RunFinding finding) =>

@@ -62,7 +62,7 @@ public sealed class SweepCommandTests : IDisposable
     [InlineData("--vary rounds=1 --vary local.steps=1 --vary data.clients=2", "at most 2 keys")]
     [InlineData("--vary local.steps=1,2 --tune local.steps=3,4", "local.steps is also tuned")]
     [InlineData("--vary rounds=1,2 --set rounds=3", "would replace --set rounds=3")]
-    [InlineData("--vary algorithm.name=fedavg,moon", "one experiment file for each")]
+    [InlineData("--vary algorithm.name=fedavg,moon", "give only one experiment file")]
     [InlineData("--vary algorithm.mu=1,2", "not a key of scaffold")]
     [InlineData("--vary seed=1,2", "use --seeds")]
     [InlineData("--vary name=a,b", "does not affect the result")]

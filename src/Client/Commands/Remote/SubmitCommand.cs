@@ -55,6 +55,8 @@ internal sealed class SubmitCommand(Terminal terminal, Catalogue catalogue)
             terminal.Error.WriteLine("Next, connect the external clients; see `starling join --help`.");
         if (parsed.GetValue(_watch))
             return;
+        foreach (var file in files)
+            file.WriteOverrideNotes(terminal);
         terminal.Error.WriteCommand("Follow the progress: ", $"starling watch {id}{options}");
         terminal.Error.WriteCommand("Download the result: ", $"starling fetch {id}{options}");
     }

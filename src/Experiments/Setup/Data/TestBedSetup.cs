@@ -62,9 +62,7 @@ internal static class TestBedSetup
         catch (InputException e)
         {
             // The caller finds the line of an error that starts with its key.
-            const string place = $"{ExperimentFile.PlaceInCode}: ";
-            var faults = e.Faults.Select(fault => fault.StartsWith(place, StringComparison.Ordinal) ? fault[place.Length..] : fault);
-            throw new InputException([.. faults]);
+            throw InputException.From([.. e.Details.Select(fault => fault.MoveTo(""))]);
         }
     }
 }

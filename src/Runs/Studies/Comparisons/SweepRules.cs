@@ -32,23 +32,30 @@ internal static class SweepRules
                from same in key.Values.GroupBy(value => value)
                where same.Count() > 1
                select $"--vary {key.Key}: {same.Key} is listed more than once; remove the duplicate.",
-            .. from key in varied
-               from other in tuned.SelectMany(keys => keys).Select(one => one.Key).Distinct()
-               where Overlap(key.Key, other)
-               select $"--vary {key.Key}: {other} is also tuned, but a key is either varied or tuned; remove one of the two.",
-            .. from key in varied
-               from set in sets
-               where Configuration.IsIn(set.Split('=')[0].Trim(), key.Key)
-               select $"--vary {key.Key}: its values would replace --set {set}; remove that option.",
+            .. varied.SelectMany(key => ListConflicts(key.Key, tuned.SelectMany(keys => keys).Select(one => one.Key), sets)),
             .. runs <= MaxRuns ? (string[])[] :
                 [$"--vary: this sweep needs {NumberFormat.Count(runs)} runs, but the limit is {MaxRuns:N0}; use fewer values or seeds."],
         ];
     }
 
+    /// <summary>Returns an error for each tuned key and each assignment of <c>--set</c> that conflicts with a varied key.</summary>
+    public static IEnumerable<string> ListConflicts(string key, IEnumerable<string> tuned, IReadOnlyList<string> sets) =>
+    [
+        .. from other in tuned.Distinct()
+           where Overlap(key, other)
+           select $"--vary {key}: {other} is also tuned, but a key is either varied or tuned; remove one of the two.",
+        .. from set in sets
+           where Configuration.IsIn(set.Split('=')[0].Trim(), key)
+           select $"--vary {key}: its values would replace --set {set}; remove that option.",
+    ];
+
+    /// <summary>Whether the values of a varied key are arms, and not settings.</summary>
+    public static bool SelectsAlgorithm(string key) => key is "algorithm" or "algorithm.name";
+
     /// <summary>Why a key cannot be varied, with the remedy, or null if it can.</summary>
     public static string? ReasonAgainst(string key) => key switch
     {
-        "algorithm" or "algorithm.name" => "the algorithms are the arms of a sweep; give one experiment file for each",
+        _ when SelectsAlgorithm(key) => "the algorithms are already the arms of the table; remove this option",
         "seed" => "every setting runs with the same seeds; use --seeds to choose their number",
         _ when key is "name" or "output" || Configuration.IsIdle(key) => "this key does not affect the result; vary another key",
         _ when Configuration.IsIn(key, SearchedKey.Section) => "a search cannot be varied; vary a key of the experiment",

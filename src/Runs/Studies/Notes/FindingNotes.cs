@@ -9,7 +9,7 @@ internal static partial class FindingNotes
     // A table has its own note on these, which compares the arms and depends on the metric.
     private static readonly string[] _comparedTopics =
     [
-        Topics.ChangedInputs, Topics.Diverged, Topics.MissedUpdates, Topics.UnusedModel,
+        Topics.ChangedInputs, Topics.Diverged, Topics.MissedUpdates, Topics.Overrides, Topics.UnusedModel,
         DataObservations.RareClasses.Name, LearningObservations.Exploded.Name, LearningObservations.NoBetterThanOneClass.Name,
     ];
 

@@ -52,6 +52,8 @@ internal sealed partial class PortableExperiments
         var target = file.Arm is null ? _layout.Locate(file.Path) : $"arms/{file.Arm}.yaml";
         var origin = new Origin(Path.GetDirectoryName(file.Path)!, Path.GetDirectoryName(target)!);
         var root = ParseValue(File.ReadAllText(file.Path)) as MapNode ?? new(new(file.Path, 0), []);
+        foreach (var key in file.IgnoredKeys)
+            root = Overrides.Remove(root, key.Split('.'));
         foreach (var set in file.Sets)
             root = Overrides.Apply(root, set, new());
         foreach (var key in file.Tune.Select(text => SearchedKey.Parse(text, SearchedKey.Section)))

@@ -7,6 +7,9 @@ namespace Starling.Runs.Studies.Supplement;
 /// <param name="Vary">The values of <c>--vary</c>.</param>
 internal sealed record StudyInvocation(IReadOnlyList<InvokedFile> Files, string[] Sets, string[] Tune, string[] Vary)
 {
+    /// <summary>Whether the arms are named after the varied algorithms, and not after the files.</summary>
+    public bool VariesAlgorithm => Vary.Any(text => SweepRules.SelectsAlgorithm(SearchedKey.Parse(text, "--vary").Key));
+
     /// <summary>Names the arm of a file on a command line. Files of the same name get their folders before it.</summary>
     public static string NameArm(string path, IEnumerable<string> paths)
     {
@@ -21,4 +24,5 @@ internal sealed record StudyInvocation(IReadOnlyList<InvokedFile> Files, string[
 /// <param name="Arm">The name that <c>starling.study</c> gives it, or null on the command line.</param>
 /// <param name="Sets">Like <c>--set</c>, for this file only.</param>
 /// <param name="Tune">Like <c>--tune</c>, for this file only.</param>
-internal sealed record InvokedFile(string Path, string? Arm, string[] Sets, string[] Tune);
+/// <param name="IgnoredKeys">Its dotted keys that overrides rule out in the whole study.</param>
+internal sealed record InvokedFile(string Path, string? Arm, string[] Sets, string[] Tune, string[] IgnoredKeys);
