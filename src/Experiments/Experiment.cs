@@ -116,8 +116,13 @@ public sealed record Experiment(
     public IEnumerable<Metric> Metrics => Catalogue.Metrics.Where(metric => Evaluation.Metrics?.Contains(metric.Name) == true);
 
     /// <summary>Returns the requested <see cref="UploadMetrics"/>. A plug-in's test metric keeps such a name.</summary>
-    internal string[] ListUploadMetrics() =>
-        Evaluation.Metrics is { } names ? [.. UploadMetrics.Names.Intersect(names).Except(Metrics.Select(metric => metric.Name))] : [];
+    internal string[] ListUploadMetrics() => SelectRequested(UploadMetrics.Names);
+
+    /// <summary>Returns the requested <see cref="LandscapeMetrics"/>. A plug-in's test metric keeps such a name.</summary>
+    internal string[] ListLandscapeMetrics() => SelectRequested(LandscapeMetrics.Names);
+
+    private string[] SelectRequested(string[] offered) =>
+        Evaluation.Metrics is { } names ? [.. offered.Intersect(names).Except(Metrics.Select(metric => metric.Name))] : [];
 
     /// <summary>Whether a loaded experiment both follows a correction and is affected by it.</summary>
     internal bool Lists(Rule correction) => Corrections?.Contains(RunOrigins.CorrectionNames[correction]) == true;

@@ -20,7 +20,7 @@ internal static class RunCharts
                 Curve("model", records, r => r.TestAccuracy),
                 Curve("mean over nodes", records, r => r.MeanNodeAccuracy))),
             .. requested.Append(TrainingColumns.Epsilon).Select(column => new Chart(
-                TitleOf(column.Name), Quantity.Rounds, column.Unit == Unit.Share ? Quantity.Accuracy : new("", Unit.Number),
+                TitleOf(column.Name), Quantity.Rounds, ChooseQuantity(column),
                 [Curve(column.Name, records, r => (double?)column.Of(r))])),
             new("Elements clipped in secure aggregation", Quantity.Rounds, new("", Unit.Share), [
                 Curve("clipped", records, ExtraOf(NetworkColumns.Cut)),
@@ -56,6 +56,9 @@ internal static class RunCharts
 
     /// <summary>A column's name as people read it: "f1_macro" is "F1 macro".</summary>
     internal static string TitleOf(string column) => char.ToUpperInvariant(column[0]) + column[1..].Replace('_', ' ');
+
+    private static Quantity ChooseQuantity(RoundColumn column) =>
+        column.Unit == Unit.Share ? Quantity.Accuracy : new("", Unit.Number, MayBeLog: column.Name == LandscapeMetrics.GradientNorm);
 
     private static IEnumerable<Series> CreateByteCurves(IReadOnlyList<RoundRecord> records, bool isDecentralised) =>
         from link in records.SelectMany(record => record.Cost.ListLinks(isDecentralised)).Select(link => link.Name).Distinct()

@@ -122,6 +122,7 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena, are
         return [clients, StateCheck(connection, arena, clients)]
     from .._algorithms.algorithm_worker import AlgorithmWorker
     from .._model.memory_fill import skip_filling
+    from .._worker.derivative_calls import DerivativeCalls
     from .._worker.module_calls import ModuleCalls
     from .._worker.native_task import NativeTask
     from .._worker.native_worker import NativeWorker
@@ -137,4 +138,4 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena, are
     algorithms = AlgorithmWorker(program, connection, worker, areas)
     checks = [StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]
     native = [NativeWorker(program, worker, connection), NativeTask(worker, connection)]
-    return [clients, worker, *worker.forms.values(), worker.gpu, algorithms, *native, *checks]
+    return [clients, worker, *worker.forms.values(), worker.gpu, DerivativeCalls(worker), algorithms, *native, *checks]

@@ -146,6 +146,12 @@ class Network:
         self.memory.settle()
         return float(loss.item())
 
+    def compute_mean_loss(self, inputs: Tensor, labels: Tensor) -> Tensor:
+        """Return the mean loss in evaluation mode, with its graph."""
+        self.module.eval()
+        self._seed(inputs)
+        return self.loss(self.forward(inputs)[0], labels) / (len(inputs) if self.traits.is_sum else 1)
+
     def layers(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
         """Return the outputs, of shape (rows, outputs), and the representation, of shape (rows, width), in evaluation mode."""
         self.module.eval()

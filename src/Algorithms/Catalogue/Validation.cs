@@ -66,8 +66,9 @@ internal sealed class Validation(IReadOnlyDictionary<string, KeyState> settings,
 
     public bool IsSet(string key) => settings.GetValueOrDefault(key).IsSet;
 
-    /// <summary>Returns the values of <c>evaluation.metrics</c> without those that describe uploads.</summary>
-    public string[] ListTestMetrics() => [.. Get<IReadOnlyList<string>>(UploadMetrics.Key)?.Except(UploadMetrics.Names) ?? []];
+    /// <summary>Returns the values of <c>evaluation.metrics</c> without those that describe uploads or the training loss.</summary>
+    public string[] ListTestMetrics() =>
+        [.. Get<IReadOnlyList<string>>(UploadMetrics.Key)?.Except(UploadMetrics.Names).Except(LandscapeMetrics.Names) ?? []];
 
     /// <summary>Whether any component lists such a claim in its <c>Traits</c>. Claims made by <see cref="Declare"/> do not count.</summary>
     public bool Lists(Trait trait, ClaimKind kind) => _listed.Exists(each => each.Claim.Trait == trait && each.Claim.Kind == kind);

@@ -31,9 +31,9 @@ internal static class EvaluationSchema
         {
             Required = false, MinExclusive = true, DefaultText = "no limit", Traits = [Trait.Clock.Needed],
         },
-        new("metrics", OptionKind.Words, "Additional metrics of the test set or of the uploads, written as columns of metrics.csv.")
+        new("metrics", OptionKind.Words, "Additional metrics of the test set, the uploads or the training loss, as columns of metrics.csv.")
         {
-            Words = [.. catalogue.Metrics.Select(metric => metric.Name).Union(UploadMetrics.Names)],
+            Words = [.. catalogue.Metrics.Select(metric => metric.Name).Union(UploadMetrics.Names).Union(LandscapeMetrics.Names)],
             DefaultText = "none",
             Validate = v => CheckMetrics(v, catalogue.Metrics),
         },
@@ -70,7 +70,7 @@ internal static class EvaluationSchema
         {
             if (metrics.Any(metric => metric.Name == name))
                 v.Reject("evaluation.metrics", $"{name} {why}; allowed: {string.Join(", ", fitting)}");
-            else if (v.Algorithm?.Kind == AlgorithmKind.Gossip)
+            else if (v.Algorithm?.Kind == AlgorithmKind.Gossip && UploadMetrics.Names.Contains(name))
                 v.Reject("evaluation.metrics", $"{name} describes uploads to a server, which {v.Algorithm.Name} lacks; remove it");
         }
     }

@@ -72,6 +72,7 @@ public static class ExperimentSetup
         MemoryCheck.Check(setup);
         NeighbourCheck.CheckNeighbours(setup);
         BookkeepingCheck.Check(setup);
+        LandscapeCheck.Check(setup);
         if (setup is { Time: { } time, Mixing: { } mixing })
             time.CheckEdges(mixing);
     }

@@ -7,7 +7,7 @@ namespace Starling.Python.NativeBackend;
 /// <param name="reader">Reads the samples.</param>
 /// <param name="network">The translated module.</param>
 /// <param name="inPython">Computes the batches with a sample that does not fit the graph.</param>
-internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, INetwork network, INetwork inPython) : INetwork
+internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, INetwork network, INetwork inPython) : IHessianNetwork
 {
     private float[] _loadedReferences = [];
     private bool _haveLabelsMatched;
@@ -74,6 +74,14 @@ internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, IN
 
     /// <inheritdoc/>
     public void UpdateStatistics(Vector x, bool isFirst) => Loaded.UpdateStatistics(x, isFirst);
+
+    /// <inheritdoc/>
+    public void EvaluateGradient(Vector x, Dataset data, ReadOnlySpan<int> rows, float[] into) =>
+        inPython.EvaluateGradient(x, data, rows, into);
+
+    /// <inheritdoc/>
+    public void MultiplyHessian(Vector x, float[] direction, Dataset data, ReadOnlySpan<int> rows, float[] into) =>
+        ((IHessianNetwork)inPython).MultiplyHessian(x, direction, data, rows, into);
 
     /// <inheritdoc/>
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)

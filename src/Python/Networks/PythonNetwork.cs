@@ -10,7 +10,7 @@ namespace Starling.Python.Networks;
 /// <param name="model">The module.</param>
 /// <param name="dim">Number of parameters d. The module's changing buffers follow them in every vector.</param>
 /// <param name="report">What the evaluation of a task gives; null for a plain module.</param>
-internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim, TaskReport? report = null) : INetwork
+internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim, TaskReport? report = null) : IHessianNetwork
 {
     private const int LargeModel = 1_000_000;
 
@@ -152,6 +152,14 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
         if (y.Storage is not FlatStorage)
             y.Storage.CopyFromHost(result.Values);
     }
+
+    /// <inheritdoc/>
+    public void EvaluateGradient(Vector x, Dataset data, ReadOnlySpan<int> rows, float[] into) =>
+        new WorkerDerivatives(program, model, this, dim).Compute(x, direction: null, data, rows, into);
+
+    /// <inheritdoc/>
+    public void MultiplyHessian(Vector x, float[] direction, Dataset data, ReadOnlySpan<int> rows, float[] into) =>
+        new WorkerDerivatives(program, model, this, dim).Compute(x, direction, data, rows, into);
 
     /// <inheritdoc/>
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)

@@ -54,6 +54,7 @@ internal sealed class WorkerCall
     public static WorkerCall DescribePrecision() => new("describe_precision", []);
     public static WorkerCall ComputeGradient(int rows, float scale, bool areFrozen, bool? ofRepresentation, object? onGpu, uint? crc) =>
         new("gradient", [rows, scale, areFrozen, ofRepresentation, onGpu, crc], CallTraining.Step);
+    public static WorkerCall Differentiate(int rows, bool hasDirection) => new("differentiate", [rows, hasDirection]);
     public static WorkerCall UpdateStatistics(int rows, bool isFirst) => new("statistics", [rows, isFirst]);
     public static WorkerCall ComputeLayer(int rows, bool ofRepresentation) => new("layer", [rows, ofRepresentation]);
     public static WorkerCall CheckSaved(int rows) => new("check_saved", [rows]);

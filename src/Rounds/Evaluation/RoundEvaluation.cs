@@ -11,9 +11,16 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
     public LoggedColumns Logged { get; } = new(setup);
 
     /// <summary>Whether no round follows.</summary>
-    public bool IsLast(RoundRecord record) =>
-        record.Round >= setup.Experiment.Rounds || record.TestAccuracy >= setup.Experiment.Evaluation.StopAtAccuracy
-        || IsAtEnd(setup.Experiment, record);
+    public bool IsLast(RoundRecord record) => IsLast(setup.Experiment, record);
+
+    /// <summary>Returns a record without the sharpness that it has from being the last, if the run now continues.</summary>
+    public static RoundRecord RemoveFormerSharpness(Experiment experiment, RoundRecord record)
+    {
+        if (IsLast(experiment, record) || !experiment.ListLandscapeMetrics().Contains(LandscapeMetrics.Sharpness))
+            return record;
+        var others = record.Extra?.Where(value => value.Key != LandscapeMetrics.Sharpness).ToDictionary();
+        return record with { Extra = others is { Count: > 0 } ? others : null };
+    }
 
     /// <summary>Whether the models are evaluated after a round.</summary>
     /// <param name="round">Round, 1-based.</param>
@@ -26,6 +33,9 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
 
     /// <summary>Whether a finished round has the evaluation of the models after it.</summary>
     public static bool IsKept(Experiment experiment, RoundRecord record) => IsDue(experiment, record.Round) || IsAtEnd(experiment, record);
+
+    private static bool IsLast(Experiment experiment, RoundRecord record) =>
+        record.Round >= experiment.Rounds || record.TestAccuracy >= experiment.Evaluation.StopAtAccuracy || IsAtEnd(experiment, record);
 
     private static bool IsAtEnd(Experiment experiment, RoundRecord record) =>
         record.SimulatedNanoseconds >= experiment.Evaluation.StopAtSeconds?.Nanoseconds;
@@ -69,13 +79,28 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
             Extra = results.Requested is { } requested && record.Extra is { } timing
                 ? requested.Concat(timing).ToDictionary()
                 : results.Requested ?? record.Extra,
-            EvaluationSeconds = Stopwatch.GetElapsedTime(start).TotalSeconds,
         };
+        evaluated = AddLandscape(evaluated, models);
+        evaluated = evaluated with { EvaluationSeconds = Stopwatch.GetElapsedTime(start).TotalSeconds };
         if (IsLast(evaluated) && setup.Experiment.PlugInRun?.Rules.Has(Rule.RejectsHiddenState) == true)
             TaskChecks.CheckSavedModel(setup, models.Model);
         return (evaluated, EvaluationFile.Row(record.Round, results.Matrix, results.Clients, results.Personal));
 
         DivergedException Diverged(string what) => new(what, null, record.Round, null, setup.Runtime.Remedy(record.Round));
+    }
+
+    private RoundRecord AddLandscape(RoundRecord record, IModels models)
+    {
+        var names = setup.Experiment.ListLandscapeMetrics();
+        if (names.Length == 0 || record.TrainLoss is null)
+            return record;
+        var landscape = EvaluationAt(record.Round).Landscape;
+        var values = record.Extra?.ToDictionary() ?? [];
+        if (names.Contains(LandscapeMetrics.GradientNorm))
+            values[LandscapeMetrics.GradientNorm] = landscape.ComputeGradientNorm(models.Model);
+        if (names.Contains(LandscapeMetrics.Sharpness) && IsLast(record) && landscape.ComputeSharpness(models.Model) is { } sharpness)
+            values[LandscapeMetrics.Sharpness] = sharpness;
+        return values.Count == 0 ? record : record with { Extra = values };
     }
 
     private ModelEvaluation EvaluationAt(int round) =>
@@ -152,7 +177,11 @@ internal sealed class ModelEvaluation
             _test = _test.WithProbabilities(_samples.Classes);
         _addsBalanced = RequestedMetrics.AddsBalanced(setup);
         _robust = setup.TestPerturbation is null ? null : SampleResults.For(_testRows.Length);
+        Landscape = new(setup, workers, evaluated, _train);
     }
+
+    /// <summary>The derivatives of the training loss. Use it after <see cref="At"/>, which finds the weights of a task's samples.</summary>
+    public Landscape Landscape { get; }
 
     private bool CountsClasses => _setup.Experiment.HasAccuracy;
 

@@ -16,6 +16,13 @@ internal sealed class RequestedMetrics
     private static readonly MetricColumn<SampleResults> _robustLoss = new(
         "robust_loss", "Mean loss on adversarial test examples", r => r.MeanLoss, IsShare: false);
 
+    // They are not among BuiltIn, because a plug-in may log values with these names unless they are requested.
+    private static readonly RoundColumn[] _ofLandscape =
+    [
+        new(LandscapeMetrics.GradientNorm, Unit.Number, "L2 norm of the gradient of train_loss", IsEvaluated: true),
+        new(LandscapeMetrics.Sharpness, Unit.Number, "Largest eigenvalue of the Hessian of train_loss", IsEvaluated: true),
+    ];
+
     private readonly MetricColumn<TestResults>[] _ofTest;
     private readonly IReadOnlyList<MetricColumn<ClientResults>> _ofClients;
     private readonly MetricColumn<PersonalResults>[] _personal;
@@ -37,7 +44,7 @@ internal sealed class RequestedMetrics
         Columns =
         [
             .. _ofTest.Select(Column), .. _ofTask.Select(Column), .. _ofClients.Select(Column), .. _personal.Select(Column),
-            .. _robust.Select(Column),
+            .. _robust.Select(Column), .. _ofLandscape.IntersectBy(experiment.ListLandscapeMetrics(), column => column.Name),
         ];
     }
 

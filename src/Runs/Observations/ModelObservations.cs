@@ -13,6 +13,14 @@ internal static class ModelObservations
                 + "topology, participation and availability."
             : null);
 
+    /// <summary>The last round lacks the sharpness that was requested.</summary>
+    public static Observation NoSharpness { get; } = new("no_sharpness", run =>
+        run is { IsComplete: true, Records: [.., var last] } && last.ExtraOf(LandscapeMetrics.Sharpness) is null
+        && run.Experiment.ListLandscapeMetrics().Contains(LandscapeMetrics.Sharpness)
+            ? "The sharpness is empty, because its iteration did not converge. The largest eigenvalue may be close to zero, or the "
+                + "second derivatives may not be finite."
+            : null);
+
     /// <summary>How the clients are divided among the server's models.</summary>
     public static Observation Choices { get; } = new("model_choices", run =>
     {

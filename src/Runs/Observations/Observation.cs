@@ -22,6 +22,7 @@ internal sealed record Observation(string Name, Func<ObservedRun, string?> In)
             LearningObservations.StaysAtChance,
             CostObservations.SurplusPasses,
             ClientObservations.DrainedWeights,
+            ModelObservations.NoSharpness,
             SecureObservations.Cut,
             SecureObservations.Coarse,
             SecureObservations.Void,

@@ -157,6 +157,9 @@ public sealed record SampleResults(double[] Losses, bool[] Correct, int[] Predic
         : WeighsShares ? MeanOf(_shares, start, count)
         : Mean(_shares.AsSpan(start, count));
 
+    /// <summary>The number of loss terms of consecutive samples.</summary>
+    internal double SumWeights(int start, int count) => _weights?.Skip(start).Take(count).Sum() ?? count;
+
     /// <summary>The mean of consecutive values, by <see cref="Weights"/> if there are any. It is 0 if their weights are.</summary>
     internal double MeanOf(double[] values, int start, int count)
     {

@@ -107,6 +107,15 @@ internal sealed class GraphNetwork(LayerGraph graph, LossKind loss, BatchNormMod
     }
 
     /// <inheritdoc/>
+    public void EvaluateGradient(Vector x, Dataset data, ReadOnlySpan<int> rows, float[] into)
+    {
+        Load(data, rows);
+        var program = FindProgram(GraphMode.Evaluation);
+        var pass = DifferentiateLoss(program, x, 1f / rows.Length);
+        program.Backward(pass with { Target = into, Factor = 1, Beta = 0 }, [], []);
+    }
+
+    /// <inheritdoc/>
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
     {
         var size = EvaluatesInCache ? CachedSamples : rows.Length;

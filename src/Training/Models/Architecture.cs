@@ -43,6 +43,9 @@ public sealed record Architecture(
     /// <summary>Whether its networks are <see cref="DenseNetwork"/>s with at least one hidden layer.</summary>
     internal bool IsNativeMlp { get; init; }
 
+    /// <summary>For a model on native kernels, creates an equal <see cref="IHessianNetwork"/> on libtorch. Otherwise null.</summary>
+    internal Func<INetwork>? CreateHessianNetwork { get; init; }
+
     /// <summary>Whether cuDNN computes the convolutions of a built-in model for the engine's libtorch.</summary>
     internal bool UsesCudnn { get; init; }
 

@@ -23,6 +23,8 @@ internal static class GraphModel
             CheckLoss(loss, task);
         var create = task.CreateInWorkers ?? (task.Target.UsesAutograd ? CreateOnLibtorch : CreateNative);
         var model = create(graph, task, initial);
+        if (task is { CreateInWorkers: null, Target.UsesAutograd: false, Input.Task: null } && graph.Loss is null)
+            model = model with { CreateHessianNetwork = () => CreateOnLibtorch(graph, task, initial).CreateNetwork() };
         return model with
         {
             HasInputGradients = true,

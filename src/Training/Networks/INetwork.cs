@@ -82,6 +82,21 @@ public interface INetwork
     internal ReadOnlySpan<float> Perturb(Vector x, Perturbation how, RandomStream? random) =>
         throw new NotSupportedException("This network cannot compute gradients with respect to its inputs.");
 
+    /// <summary>Computes the gradient of the samples' mean loss in evaluation mode. It may replace the loaded samples.</summary>
+    /// <param name="x">The whole model, shape (d + b).</param>
+    /// <param name="data">The dataset.</param>
+    /// <param name="rows">Indices of at most <see cref="Capacity"/> samples.</param>
+    /// <param name="into">Receives the gradient, shape (d + b). The places of the b buffers are undefined.</param>
+    /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
+    internal void EvaluateGradient(Vector x, Dataset data, ReadOnlySpan<int> rows, float[] into)
+    {
+        using var scope = new VectorScope();
+        var gradient = x.Empty();
+        Load(data, rows);
+        Gradient(x, 1f / rows.Length, accumulate: false, gradient);
+        gradient.Storage.CopyToHost(into);
+    }
+
     /// <summary>Evaluates the given samples. The loaded samples are not affected.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="data">The dataset.</param>

@@ -4,7 +4,7 @@ using static TorchSharp.torch;
 namespace Starling.Training.Networks;
 
 /// <summary>Any model that torch can compute, by autograd, on the CPU or a GPU.</summary>
-internal sealed class TorchNetwork : INetwork, IDisposable
+internal sealed class TorchNetwork : IHessianNetwork, IDisposable
 {
     private const int LargeModel = 1_000_000;
 
@@ -93,7 +93,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         if (!float.IsFinite(loss.item<float>()))
             throw new NotFiniteNumberException("The loss is not finite.");
         var trainable = _model.Trainable;
-        var gradients = Differentiate(loss, trainable);
+        var gradients = TorchDerivatives.Differentiate(loss, trainable);
 
         // Layer graphs and modules may have unused parameters, whose gradient is zero.
         if (_model.Modes is null && Array.FindIndex(gradients, gradient => gradient is null) is >= 0 and var unused)
@@ -134,13 +134,21 @@ internal sealed class TorchNetwork : INetwork, IDisposable
             var loss = _losses.ComputeSum(RunForward(Layer.Outputs, inputs).Outputs, _samples);
             if (!float.IsFinite(loss.item<float>()))
                 throw new NotFiniteNumberException("The loss is not finite.");
-            var gradient = Differentiate(loss, [inputs])[0]
+            var gradient = TorchDerivatives.Differentiate(loss, [inputs])[0]
                 ?? throw new InputException(
                     "adversarial: the model has no gradients with respect to its inputs; remove this section, or use another model.");
             MemoryMarshal.Cast<byte, float>(gradient.cpu().contiguous().bytes).CopyTo(into);
         });
         return _samples.Inputs;
     }
+
+    /// <inheritdoc/>
+    public void EvaluateGradient(Vector x, Dataset data, ReadOnlySpan<int> rows, float[] into) =>
+        DifferentiateMean(x, data, rows, into, loss => TorchDerivatives.ComputeGradient(loss, _model.Trainable));
+
+    /// <inheritdoc/>
+    public void MultiplyHessian(Vector x, float[] direction, Dataset data, ReadOnlySpan<int> rows, float[] into) =>
+        DifferentiateMean(x, data, rows, into, loss => TorchDerivatives.MultiplyHessian(loss, _model.Trainable, direction));
 
     /// <inheritdoc/>
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
@@ -201,24 +209,14 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         return (values.flatten() * slopes).sum().PlusInPlace(_losses.ComputeSum(outputs, _samples));
     }
 
-    // An input that does not affect the loss gets null.
-    private static Tensor?[] Differentiate(Tensor loss, Tensor[] inputs)
+    private void DifferentiateMean(Vector x, Dataset data, ReadOnlySpan<int> rows, float[] into, Func<Tensor, Tensor> differentiate)
     {
-        try
-        {
-            loss.backward(inputs: inputs);
-            var gradients = Array.ConvertAll(inputs, input => input.grad);
-            return Array.ConvertAll(gradients, gradient => gradient is { is_sparse: true } ? gradient.to_dense() : gradient);
-        }
-        catch (ExternalException e) when (TorchFailure.IsOfModel(e))
-        {
-            throw TorchFailure.Wrap("the backward pass", e);
-        }
-        finally
-        {
-            foreach (var input in inputs)
-                input.grad = null;
-        }
+        Take(x);
+        Load(data, rows);
+        using var scope = NewDisposeScope();
+        using var recording = enable_grad(true);
+        var loss = _losses.ComputeSum(Outputs(_samples), _samples).Times(1f / rows.Length);
+        NumbersOf(differentiate(loss)).CopyTo(into, 0);
     }
 
     private Tensor Outputs(LoadedSamples samples) => RunForward(Layer.Outputs, InputsOf(samples)).Outputs;

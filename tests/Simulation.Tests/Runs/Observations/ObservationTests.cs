@@ -71,6 +71,11 @@ public sealed class ObservationTests
             "No node sent a message, so each trained alone, and no node has the averaged model that is evaluated and saved. Check "
                 + "topology, participation and availability.",
             Run(t => _round with { BytesUp = t / 100 }) with { Mixing = ExperimentSetup.Load(Digits.Of("dfedavg")).Mixing }),
+        ["no_sharpness"] = (
+            Run(_ => _round, sets: "evaluation.metrics=[sharpness]"),
+            "The sharpness is empty, because its iteration did not converge. The largest eigenvalue may be close to zero, or the second "
+                + "derivatives may not be finite.",
+            Run(_ => With("sharpness", 2), sets: "evaluation.metrics=[sharpness]")),
         ["model_choices"] = (
             Run(_ => _round) with { ClientsPerModel = [5, 0, 1] }, "Clients that chose each of the 3 models: 5, 0, 1.", Run(_ => _round)),
         ["overfits"] = (
