@@ -110,8 +110,11 @@ internal sealed class StatusArea : IDisposable
             // Scroll first, because the saved position of the cursor would not move with the text.
             frame.Insert(0, MoveDown, lines.Length).Append($"\e[{lines.Length}A");
             frame.Append(SaveCursor + DisableWrapping);
+
+            // The terminal driver splits output at line feeds, and Ctrl-C discards the parts that it has not delivered. A frame therefore
+            // has none: without its end, the cursor would stay below it, and wrapping would stay off.
             foreach (var line in lines)
-                frame.Append("\r\n").Append(StatusLine.Paint(line, _screen));
+                frame.Append("\r" + MoveDown).Append(StatusLine.Paint(line, _screen));
             frame.Append(EnableWrapping + RestoreCursor);
         }
 

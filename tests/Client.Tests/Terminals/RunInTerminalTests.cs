@@ -42,6 +42,9 @@ public sealed class RunInTerminalTests : IDisposable
         interrupted.WaitFor(finding);
         interrupted.PressCtrlC();
         Assert.Single(interrupted.Finish(ExitCode.Interrupted).Split('\n'), line => line.Contains(finding));
+
+        // Ctrl-C can cut output at a line feed, so there must be none between saving the cursor and restoring it.
+        Assert.DoesNotMatch("\e7((?!\e8).)*\n", interrupted.Output);
     }
 
     [Slow]
