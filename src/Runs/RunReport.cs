@@ -25,7 +25,15 @@ internal sealed class RunReport(
         var folder = new RunFolder(Path.GetFullPath(directory));
         var manifest = Manifest.ReadComplete(folder);
         var views = RunViews.Read(folder) ?? throw RunFolder.Lacking(folder.Views);
-        return new(folder, RunProgram.Read(folder, "report", catalogue), manifest, MetricsCsv.Read(folder.Metrics), views);
+        var experiment = RunProgram.Read(folder, "report", catalogue);
+        var records = MetricsCsv.Read(folder.Metrics);
+        if (ScrambledAccuracies.TryHide(folder, views, File.ReadAllText(folder.Experiment), () => records) is { } reduced)
+        {
+            views = reduced;
+            manifest = manifest.WithFindings([ScrambledAccuracies.Finding, .. manifest.ListFindings()]);
+        }
+
+        return new(folder, experiment, manifest, records, views);
     }
 
     /// <summary>Writes both files.</summary>

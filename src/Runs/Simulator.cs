@@ -159,18 +159,12 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         var loop = new RoundLoop(setup, share);
         var files = new RunFiles(folder, setup);
         using var ledger = new RunLedger(folder, setup, loop.Rounds) { Saving = files.RecordNewInputs };
-        if (isLonger && RunExtension.CountsAllUpdates(setup))
-        {
-            throw new InputException(
-                "algorithm.weighting: inverse_probability counts each client's updates over all rounds, so the run cannot be extended; "
-                    + $"start a new run with `starling run {folder.Experiment} --set rounds={setup.Experiment.Rounds}`.");
-        }
+        if (isLonger)
+            CheckExtension(setup, folder, loop, ledger);
+        ledger.CheckFiles();
 
-        if (isLonger && ExperimentFacts.Collect(setup.Experiment).KeyDependingOnRounds is { } key)
-            throw AnotherRun(folder, $"{key}: its effect", setup.Experiment.Rounds);
-
-        if (isLonger && loop.IsOver(ledger))
-            throw NothingLeft(folder, setup.Experiment, ledger.Records[^1].Round);
+        // Every rejection comes before this point, and every write after it.
+        claim.RecordOwner();
         if (loop.IsOver(ledger))
             files.Inputs.Freeze();
         else if (recordsEdits && files.Inputs.RecordEdits(ledger.Records.Count + 1) is { } note)
@@ -219,6 +213,21 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
 
             observer.RoundFinished(record);
         }
+    }
+
+    private static void CheckExtension(RunSetup setup, RunFolder folder, RoundLoop loop, RunLedger ledger)
+    {
+        if (RunExtension.CountsAllUpdates(setup))
+        {
+            throw new InputException(
+                "algorithm.weighting: inverse_probability counts each client's updates over all rounds, so the run cannot be extended; "
+                    + $"start a new run with `starling run {folder.Experiment} --set rounds={setup.Experiment.Rounds}`.");
+        }
+
+        if (ExperimentFacts.Collect(setup.Experiment).KeyDependingOnRounds is { } key)
+            throw AnotherRun(folder, $"{key}: its effect", setup.Experiment.Rounds);
+        if (loop.IsOver(ledger))
+            throw NothingLeft(folder, setup.Experiment, ledger.Records[^1].Round);
     }
 
     private static void TryRecordInterruption(RunFiles files, IReadOnlyList<RoundRecord> records)

@@ -26,19 +26,40 @@ internal sealed class NpyAppender<T> : IDisposable
     public NpyAppender(string path, ReadOnlySpan<long> rowShape, long rows = 0)
     {
         _rowShape = rowShape.ToArray();
-        _rowBytes = Unsafe.SizeOf<T>() * _rowShape.Aggregate(1L, (product, length) => checked(product * length));
-        _headerLength = HeaderFor(long.MaxValue).ToBytes().Length;
+        CheckLength(path, _rowShape, rows);
+        _rowBytes = MeasureRow(_rowShape);
+        _headerLength = MeasureHeader(_rowShape);
         _stream = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read, BufferSize);
-        var wanted = _headerLength + (rows * _rowBytes);
-        if (rows > 0 && _stream.Length < wanted)
+        _stream.SetLength(_headerLength + (rows * _rowBytes));
+        Flush();
+    }
+
+    /// <summary>Checks that a file can be continued after this many rows, without changing it.</summary>
+    /// <exception cref="InputException">The file is missing, or has fewer rows.</exception>
+    public static void CheckLength(string path, long[] rowShape, long rows)
+    {
+        var length = File.Exists(path) ? new FileInfo(path).Length : 0;
+        if (rows > 0 && length < MeasureHeader(rowShape) + (rows * MeasureRow(rowShape)))
         {
-            _stream.Dispose();
             throw new InputException(
                 $"{path}: the file has fewer than {rows} rows, so it is damaged; start the run again from the beginning.");
         }
+    }
 
-        _stream.SetLength(wanted);
-        Flush();
+    /// <summary>Reads the first element of each row, including an incomplete last row. The header's shape is ignored.</summary>
+    public static List<T> ReadFirstColumn(string path, long[] rowShape)
+    {
+        using var file = File.OpenHandle(path);
+        List<T> column = [];
+        var element = new byte[Unsafe.SizeOf<T>()];
+        long offset = MeasureHeader(rowShape);
+        while (RandomAccess.Read(file, element, offset) == element.Length)
+        {
+            column.Add(MemoryMarshal.Read<T>(element));
+            offset += MeasureRow(rowShape);
+        }
+
+        return column;
     }
 
     /// <summary>Elements of a row of a file, or null where there is none.</summary>
@@ -82,6 +103,11 @@ internal sealed class NpyAppender<T> : IDisposable
 
     /// <summary>Closes the file as it is; see <see cref="Flush"/>.</summary>
     public void Dispose() => _stream.Dispose();
+
+    private static long MeasureRow(long[] rowShape) =>
+        Unsafe.SizeOf<T>() * rowShape.Aggregate(1L, (product, length) => checked(product * length));
+
+    private static int MeasureHeader(long[] rowShape) => new NpyHeader(NpyTypes.For<T>(), [long.MaxValue, .. rowShape]).ToBytes().Length;
 
     private NpyHeader HeaderFor(long rows) => new(NpyTypes.For<T>(), [rows, .. _rowShape]);
 }

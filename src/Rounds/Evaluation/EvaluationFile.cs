@@ -10,9 +10,15 @@ internal sealed class EvaluationFile : IGrowingFile
     private readonly RunSetup _setup;
     private readonly NpyAppender<double> _growing;
     private readonly SparseMatrix? _sparse;
+    private readonly int _width;
 
-    private EvaluationFile(RunSetup setup, NpyAppender<double> growing, SparseMatrix? sparse) =>
-        (_setup, _growing, _sparse) = (setup, growing, sparse);
+    private EvaluationFile(RunSetup setup, NpyAppender<double> growing, SparseMatrix? sparse)
+    {
+        _setup = setup;
+        _growing = growing;
+        _sparse = sparse;
+        _width = Personal(setup).End.Value;
+    }
 
     /// <summary>Opens the growing file behind the rows of the given rounds; null where the experiment wants none.</summary>
     internal static EvaluationFile? Open(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records)
@@ -22,12 +28,40 @@ internal sealed class EvaluationFile : IGrowingFile
         if (width == 1)
             return null;
 
-        // A run that an earlier version began has whole matrices there.
-        var sparse = SparseMatrix.For(setup, Sizes(setup).Classes);
-        if (rows > 0 && NpyAppender<double>.WidthOf(folder.GrowingEvaluation) == width)
-            sparse = null;
+        var sparse = ChooseSparseForm(folder, setup, rows);
         return new(setup, new(folder.GrowingEvaluation, [sparse?.WidthOf(width) ?? width], rows), sparse);
     }
+
+    /// <summary>Checks that the growing file has the rows of the given rounds, without changing it.</summary>
+    /// <exception cref="InputException">It does not.</exception>
+    internal static void Check(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records)
+    {
+        var width = Personal(setup).End.Value;
+        double[] rounds = [.. records.Where(record => RoundEvaluation.IsKept(setup.Experiment, record)).Select(record => record.Round)];
+        if (width == 1 || rounds.Length == 0)
+            return;
+
+        var path = folder.GrowingEvaluation;
+        width = ChooseSparseForm(folder, setup, rounds.Length)?.WidthOf(width) ?? width;
+        NpyAppender<double>.CheckLength(path, [width], rounds.Length);
+        if (NpyAppender<double>.WidthOf(path) == width)
+            return;
+
+        // Earlier versions could declare a matrix that they never wrote. Their rows are intact, unless they also resumed the run.
+        var stored = NpyAppender<double>.ReadFirstColumn(path, [width]);
+        var isNextAligned = stored.Skip(rounds.Length).Take(1).All(round => double.IsInteger(round) && round > rounds[^1]);
+        if (!isNextAligned || !stored.Take(rounds.Length).SequenceEqual(rounds))
+        {
+            throw new InputException(
+                $"{path}: an earlier version of Starling scrambled the clients' results in this file; start a new run with "
+                + $"`starling run {folder.Experiment}`.");
+        }
+    }
+
+    /// <summary>Whether the rows of a run have the confusion matrix of the test samples.</summary>
+    internal static bool HasMatrix(RunSetup setup) =>
+        setup is { Experiment.HasAccuracy: true, Data: { Train: { IsText: false, Classes: > 0 }, Test.Count: > 0 } }
+        && new RequestedMetrics(setup.Experiment).AreOfTest;
 
     /// <summary>About the bytes that the growing file and evaluation.npz take; 0 where the experiment wants none.</summary>
     internal static long BytesOf(RunSetup setup)
@@ -59,8 +93,13 @@ internal sealed class EvaluationFile : IGrowingFile
                 .. personal is null ? [] : PersonalFiles.Row(personal),
             ];
 
-    public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details) =>
-        _growing.Append(details is null || _sparse is null ? details : _sparse.Shorten(details));
+    public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details)
+    {
+        if (details is null)
+            return;
+        RequireWidth(details, _width);
+        _growing.Append(_sparse?.Shorten(details) ?? details);
+    }
 
     public void Flush() => _growing.Flush();
 
@@ -82,11 +121,17 @@ internal sealed class EvaluationFile : IGrowingFile
         long count = rows.Count();
         if (count == 0)
             return;
+        RequireWidth(rows.First(), Personal(setup).End.Value);
         if (setup.Experiment.Evaluation.Personalised)
             PersonalFiles.Write(folder, setup, [.. rows.Select(row => ((int)row[0], row[Personal(setup)]))]);
         var (classes, clients) = Sizes(setup);
         if (classes + clients == 0)
+        {
+            // An earlier version may have left the file, with a matrix that nobody computed.
+            File.Delete(folder.In("evaluation.npz"));
             return;
+        }
+
         var (losses, accuracies) = (1 + (classes * classes), 1 + (classes * classes) + clients);
         using var npz = new NpzWriter(folder.In("evaluation.npz"));
         Add<long>("rounds", row => [(long)row[0]]);
@@ -133,6 +178,20 @@ internal sealed class EvaluationFile : IGrowingFile
 
     private double[] Read(long row) => _sparse?.Restore(_growing.Read(row)) ?? _growing.Read(row);
 
+    private static void RequireWidth(double[] row, int width)
+    {
+        if (row.Length != width)
+            throw new InvalidOperationException($"The evaluation of round {row[0]} has {row.Length} values instead of {width}.");
+    }
+
+    // A run that an earlier version began has whole matrices.
+    private static SparseMatrix? ChooseSparseForm(RunFolder folder, RunSetup setup, int rows)
+    {
+        if (SparseMatrix.For(setup, Sizes(setup).Classes) is not { } sparse)
+            return null;
+        return rows > 0 && NpyAppender<double>.WidthOf(folder.GrowingEvaluation) == Personal(setup).End.Value ? null : sparse;
+    }
+
     // Where the numbers of PersonalFiles stand in a row: at its end.
     private static Range Personal(RunSetup setup)
     {
@@ -144,9 +203,8 @@ internal sealed class EvaluationFile : IGrowingFile
     // Number of classes C and of clients M whose results are kept; 0: none.
     private static (int Classes, int Clients) Sizes(RunSetup setup)
     {
-        var (section, classes) = (setup.Experiment.Evaluation, setup.Data.Train.Classes);
-        return (
-            section.Metrics is null || setup.Data.Train.IsText ? 0 : classes,
-            section.PerClient ? ModelEvaluation.ClientsOf(setup).Length : 0);
+        var classes = HasMatrix(setup) ? setup.Data.Train.Classes : 0;
+        var clients = setup.Experiment.Evaluation.PerClient ? ModelEvaluation.ClientsOf(setup).Length : 0;
+        return (classes, clients);
     }
 }

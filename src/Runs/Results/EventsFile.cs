@@ -22,12 +22,15 @@ internal sealed class EventsFile : IGrowingFile
     private EventsFile(RunSetup setup, NpyAppender<long> growing) => (_setup, _growing) = (setup, growing);
 
     /// <summary>Opens the growing file behind the given rounds; null where there is no server or no simulated time.</summary>
-    internal static EventsFile? Open(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records)
+    internal static EventsFile? Open(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records) =>
+        IsWritten(setup) ? new(setup, new NpyAppender<long>(folder.GrowingEvents, [_names.Length], CountRows(records))) : null;
+
+    /// <summary>Checks that the growing file has these rounds, without changing it.</summary>
+    /// <exception cref="InputException">It does not.</exception>
+    internal static void Check(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records)
     {
-        var rows = records.Sum(record => (long)record.Participants);
-        return setup.IsGossip || setup.Time is null
-            ? null
-            : new(setup, new NpyAppender<long>(folder.GrowingEvents, [_names.Length], rows));
+        if (IsWritten(setup))
+            NpyAppender<long>.CheckLength(folder.GrowingEvents, [_names.Length], CountRows(records));
     }
 
     // At once, since every call writes to the file, and from memory that the next round uses again.
@@ -88,6 +91,10 @@ internal sealed class EventsFile : IGrowingFile
     }
 
     public void Dispose() => _growing.Dispose();
+
+    private static bool IsWritten(RunSetup setup) => !setup.IsGossip && setup.Time is not null;
+
+    private static long CountRows(IReadOnlyList<RoundRecord> records) => records.Sum(record => (long)record.Participants);
 
     private static long[] Row(int round, RoundTiming timing, Arrival update)
     {

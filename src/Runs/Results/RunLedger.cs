@@ -17,7 +17,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
     private int _savedRounds;
     private readonly CheckpointSchedule _schedule;
     private readonly CheckpointStore _checkpoint;
-    private readonly List<IGrowingFile?> _files;  // null where the run has none of a kind
+    private readonly List<IGrowingFile?> _files = [];  // null where the run has none of a kind
     private readonly string[] _extra;
     private readonly LoggedColumns _logged;
     private MetricsCsv? _metrics;
@@ -38,12 +38,6 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         _schedule = new(setup, TimeProvider.System);
         _participants.AddRange(new int[_records.Count][]);
         _updates = _records.Sum(record => (long)record.Participants);
-        _files =
-        [
-            TrajectoryFile.Open(folder, setup, _records.Count),
-            EventsFile.Open(folder, setup, _records),
-            StateReportFile.Open(folder, setup, _records.Count),
-        ];
     }
 
     public IReadOnlyList<RoundRecord> Records => _records;
@@ -58,10 +52,23 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
     // The checkpoint's own row has no header, and so no logged values. This copy has them.
     private string LoggedRowPath => Path.Combine(Path.GetDirectoryName(_folder.Checkpoint)!, "row.csv");
 
-    /// <summary>Brings metrics.csv and evaluation.npz to the state of the checkpoint; before, nothing can be recorded.</summary>
+    /// <summary>Checks that the growing files have the checkpoint's rounds. Unlike <see cref="Open"/>, it changes no file.</summary>
+    /// <exception cref="InputException">One of them does not.</exception>
+    public void CheckFiles()
+    {
+        TrajectoryFile.Check(_folder, _setup, _records.Count);
+        EventsFile.Check(_folder, _setup, _records);
+        StateReportFile.Check(_folder, _setup, _records.Count);
+        EvaluationFile.Check(_folder, _setup, _records);
+    }
+
+    /// <summary>Brings metrics.csv and the growing files to the state of the checkpoint; before, nothing can be recorded.</summary>
     public void Open()
     {
         _metrics = new MetricsCsv(_folder.Metrics, _records, _extra);
+        _files.Add(TrajectoryFile.Open(_folder, _setup, _records.Count));
+        _files.Add(EventsFile.Open(_folder, _setup, _records));
+        _files.Add(StateReportFile.Open(_folder, _setup, _records.Count));
         _files.Add(EvaluationFile.Open(_folder, _setup, _records));
         if (!_schedule.SavesFirstRound)
             _checkpoint.TestDisk();

@@ -19,16 +19,19 @@ internal sealed class StateReportFile : IEncodedOutput
     {
         if (!IsWritten(setup))
             return null;
+        var length = MeasureRounds(folder.GrowingState, rounds);
         var file = new FileStream(folder.GrowingState, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
-        var opened = new StateReportFile(file);
-        if (opened.Rounds().Take(rounds).Count() < rounds)
-        {
-            file.Dispose();
-            throw new InputException($"{folder.GrowingState}: the file is corrupt and has fewer than {rounds} rounds; start a new run.");
-        }
+        file.SetLength(length);
+        file.Position = length;
+        return new(file);
+    }
 
-        file.SetLength(file.Position);
-        return opened;
+    /// <summary>Checks that the growing file has these rounds, without changing it.</summary>
+    /// <exception cref="InputException">It does not.</exception>
+    public static void Check(RunFolder folder, RunSetup setup, int rounds)
+    {
+        if (IsWritten(setup))
+            MeasureRounds(folder.GrowingState, rounds);
     }
 
     public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details) =>
@@ -81,6 +84,17 @@ internal sealed class StateReportFile : IEncodedOutput
     }
 
     public void Dispose() => _file.Dispose();
+
+    // Returns the length of the first rounds in bytes.
+    private static long MeasureRounds(string path, int rounds)
+    {
+        if (rounds == 0)
+            return 0;
+        using var stored = File.Exists(path) ? new StateReportFile(File.OpenRead(path)) : null;
+        if (stored is null || stored.Rounds().Take(rounds).Count() < rounds)
+            throw new InputException($"{path}: the file is corrupt and has fewer than {rounds} rounds; start a new run.");
+        return stored._file.Position;
+    }
 
     private static double[] Fit(StateArray? part, int[] shape)
     {

@@ -16,8 +16,15 @@ internal sealed class TrajectoryFile : IEncodedOutput
     {
         if (!setup.Experiment.Output.Trajectory)
             return null;
-        var d = setup.Architecture.Layout.Dim;
-        return new(new NpyAppender<float>(folder.GrowingTrajectory, setup.IsGossip ? [setup.Clients, d] : [d], rounds), d);
+        return new(new NpyAppender<float>(folder.GrowingTrajectory, GetRowShape(setup), rounds), setup.Architecture.Layout.Dim);
+    }
+
+    /// <summary>Checks that the growing file has these rounds, without changing it.</summary>
+    /// <exception cref="InputException">It does not.</exception>
+    public static void Check(RunFolder folder, RunSetup setup, int rounds)
+    {
+        if (setup.Experiment.Output.Trajectory)
+            NpyAppender<float>.CheckLength(folder.GrowingTrajectory, GetRowShape(setup), rounds);
     }
 
     public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details)
@@ -52,6 +59,9 @@ internal sealed class TrajectoryFile : IEncodedOutput
     }
 
     public void Dispose() => _growing.Dispose();
+
+    private static long[] GetRowShape(RunSetup setup) =>
+        setup.IsGossip ? [setup.Clients, setup.Architecture.Layout.Dim] : [setup.Architecture.Layout.Dim];
 
     private static IReadOnlyList<Vector> RowsOf(IModels models) => models.NodeModels is { Count: > 0 } nodes ? nodes : [models.Model];
 }

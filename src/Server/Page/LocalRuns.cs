@@ -81,7 +81,16 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
             ? RunViews.Parse(SharedFile.ReadAllBytes(Checked(folder.Views, MaxText)), folder.Views)
             : null;
         var experiment = SharedFile.ReadAllText(Checked(folder.Experiment, MaxText));
-        return Task.FromResult(new PageDetails(manifest.ListFindings(), views, RunConfiguration.From(experiment)));
+        var details = new PageDetails(manifest.ListFindings(), views, RunConfiguration.From(experiment));
+        if (views is not null && ScrambledAccuracies.TryHide(folder, views, experiment, ReadRecords) is { } reduced)
+            details = details with { Views = reduced, Findings = [ScrambledAccuracies.Finding, .. details.Findings] };
+        return Task.FromResult(details);
+
+        IReadOnlyList<RoundRecord> ReadRecords()
+        {
+            CheckRun(folder);
+            return MetricsCsv.Read(folder.Metrics);
+        }
     }
 
     public void Dispose() => _curves.Dispose();
