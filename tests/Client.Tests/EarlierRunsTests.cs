@@ -10,7 +10,7 @@ public sealed class EarlierRunsTests : IDisposable
 
     public static TheoryData<string> CompleteRuns =>
     [
-        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473", "7d30e77a"]
+        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473", "7d30e77a", "5864ecd0"]
            from folder in Directory.GetDirectories(StoredData.Locate($"{version}/complete")).Order(StringComparer.Ordinal)
            where Path.GetFileName(folder) != ".data"
            select $"{version}/complete/{Path.GetFileName(folder)}",
@@ -39,6 +39,7 @@ public sealed class EarlierRunsTests : IDisposable
     [InlineData("dadfd328", "study.zip")]
     [InlineData("4f601473", "study.zip")]
     [InlineData("7d30e77a", "study.zip")]
+    [InlineData("5864ecd0", "study.zip")]
     public async Task FinishedStudy_IsVerified(string version, string file)
     {
         var study = _folder.Copy(StoredData.Locate($"{version}/studies/finished"), "study");
@@ -108,11 +109,13 @@ public sealed class EarlierRunsTests : IDisposable
     [InlineData("dadfd328", "--vary topology.kind=ring,complete")]
     [InlineData("4f601473", SweepOfFormat6)]
     [InlineData("7d30e77a", "--tune local.learning_rate=0.02,0.2 --measure auc --keep-checkpoints")]
+    [InlineData("5864ecd0", "--vary local.partial_work.probability=0,0.9 --keep-checkpoints")]
     public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne(string version, string options)
     {
         var stored = StoredData.Locate($"{version}");
         var study = _folder.Copy($"{stored}/studies/interrupted", "study");
         var runs = Directory.GetFiles(study, "manifest.json", SearchOption.AllDirectories);
+        var hadFloat32 = Array.ConvertAll(runs, manifest => Manifest.Read(manifest).HasFloat32Metrics);
 
         var (code, _, error) = await Captured.RunAsync(
             ["run", $"{stored}/experiments/arm-a.yaml", $"{stored}/experiments/arm-b.yaml", "--seeds", "2", "--out", study, .. options.Split(' ')]);
@@ -120,7 +123,7 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.True(code == ExitCode.Done, error);
         Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText(Path.Combine(study, "table.csv")));
         Assert.All(runs, manifest => Assert.Equal("complete", Manifest.Read(manifest).Status));
-        Assert.All(runs, manifest => Assert.False(Manifest.Read(manifest).HasFloat32Metrics));
+        Assert.Equal(hadFloat32, runs.Select(manifest => Manifest.Read(manifest).HasFloat32Metrics));
     }
 
     [Slow]

@@ -43,10 +43,10 @@ public abstract class StoredSiteServer(string version) : IDisposable
     }
 
     // The hash depends on the build of PyTorch, so the models are compared within a tolerance.
-    private protected async Task AssertModelOfSubmittedCode(RunningServer server, string localName)
+    private protected async Task AssertModelOfSubmittedCode(RunningServer server, string localName, string servedName = "served-code")
     {
-        await WaitForEnd(server, "served-code");
-        var model = Folder.Write("model.safetensors", await Download(server, "served-code", "model.safetensors"));
+        await WaitForEnd(server, servedName);
+        var model = Folder.Write("model.safetensors", await Download(server, servedName, "model.safetensors"));
         var localRun = Directory.GetDirectories($"{Stored}/python/complete/{localName}").Single();
         Assert.Equal(ReadValues($"{localRun}/model.safetensors"), ReadValues(model), (a, b) => Math.Abs(a - b) < 1e-4);
     }
@@ -92,6 +92,28 @@ public abstract class StoredSiteServer(string version) : IDisposable
         http.DefaultRequestHeaders.Authorization = new("Bearer", File.ReadAllText(Folder["token-admin"]).Trim());
         return await http.GetByteArrayAsync($"/v1/experiments/{FindId(name)}/files/{file}");
     }
+
+    private protected async Task FinishPrivateSite(RunningServer server, string spent, string? rules = null)
+    {
+        List<string> lines = [];
+
+        await Join(CreateRequest(server, 0) with
+        {
+            Experiment = FindId("private"),
+            StateFolder = Folder["site"],
+            DataFile = $"{Stored}/experiments/site-train.csv",
+            TestDataFile = $"{Stored}/experiments/site-test.csv",
+            AllowFile = rules ?? $"{Stored}/experiments/allow.yaml",
+            Report = lines.Add,
+        });
+
+        var budgets = lines.FindAll(line => line.StartsWith("privacy: epsilon", StringComparison.Ordinal));
+        Assert.StartsWith($"privacy: epsilon {spent} of 8", budgets[0]);
+        Assert.StartsWith("privacy: epsilon 7.039 of 8", budgets[^1]);
+    }
+
+    private protected static async Task Join(JoinRequest request) =>
+        Assert.Equal(JoinEndReason.Complete, (await new Joiner(request).Run(CancellationToken.None)).Reason);
 
     private static float[] ReadValues(string file) => [.. SafeTensorsReader.Read(file).SelectMany(tensor => tensor.Data.ToArray())];
 

@@ -7,7 +7,7 @@ namespace Starling.Server.Tests.Storage;
 /// The killed servers of 7d30e77a, with a test bed and a private site. The archive's README has the hashes. Its uploaded code and its study
 /// need their own working directory, so test_stored.py finishes them.
 /// </summary>
-[Slow]
+[Long]
 public sealed class StoredTestBedTests() : StoredSiteServer("7d30e77a")
 {
     private static readonly Dictionary<string, string> _hashes = new()
@@ -57,26 +57,4 @@ public sealed class StoredTestBedTests() : StoredSiteServer("7d30e77a")
         DataFile = null,
         TestDataFile = null,
     });
-
-    private async Task FinishPrivateSite(RunningServer server, string spent, string? rules = null)
-    {
-        List<string> lines = [];
-
-        await Join(CreateRequest(server, 0) with
-        {
-            Experiment = FindId("private"),
-            StateFolder = Folder["site"],
-            DataFile = $"{Stored}/experiments/site-train.csv",
-            TestDataFile = $"{Stored}/experiments/site-test.csv",
-            AllowFile = rules ?? $"{Stored}/experiments/allow.yaml",
-            Report = lines.Add,
-        });
-
-        var budgets = lines.FindAll(line => line.StartsWith("privacy: epsilon", StringComparison.Ordinal));
-        Assert.StartsWith($"privacy: epsilon {spent} of 8", budgets[0]);
-        Assert.StartsWith("privacy: epsilon 7.039 of 8", budgets[^1]);
-    }
-
-    private static async Task Join(JoinRequest request) =>
-        Assert.Equal(JoinEndReason.Complete, (await new Joiner(request).Run(CancellationToken.None)).Reason);
 }
