@@ -7,20 +7,29 @@ source ./starling
 source tests/runner/queue.sh
 source tests/runner/jobs.sh
 source tests/runner/checks.sh
+source tests/runner/failed.sh
 
 usage() {
   cat <<'END'
-Usage: ./starling test [--fast | --slow | --all] [--no-install] [--no-build]
-                       [--checks] [--filter EXPRESSION] [options of dotnet test]
+Usage: ./starling test [SUITE] [--no-install] [--no-build] [--checks]
+                       [--filter EXPRESSION] [options of dotnet test]
        ./starling test python/tests/FILE[::TEST]... [options of pytest]
+       ./starling test --failed [--no-build]
 
 Without options, runs the quick suite, which needs only the .NET SDK.
 
+Suites:
   --fast        Run the quick suite without its integration tests.
   --slow        Run the slow suite: PostgreSQL, clusters, chaos, the browser,
                 Python, packaging, documentation and examples. First install
                 what it needs (tests/install.sh).
-  --all         Run both suites.
+  --medium      Run the slow suite's short .NET tests.
+  --long        Run its long .NET tests, and the Python tests.
+  --exhaustive  Run the full forms of the tests that --long shortens.
+  --all         Run the quick and the slow suite.
+
+Options:
+  --failed      Repeat the tests that failed in the last run.
   --no-install  Install nothing. Tests whose tools are missing are skipped.
   --no-build    Use the build of `dotnet build Starling.slnx -c Release`.
   --checks      Also run the linters, the documentation's build and a benchmark.
@@ -43,7 +52,7 @@ read_options() {
   suite='' filter='' install=true compile=true with_checks=false options=() python_tests=()
   while (($#)); do
     case $1 in
-      --fast | --slow | --all)
+      --fast | --medium | --long | --exhaustive | --slow | --all | --failed)
         [[ -z $suite || $suite == "${1#--}" ]] || reject "--$suite and $1 exclude each other. Give one of them."
         suite=${1#--}
         ;;
@@ -62,7 +71,8 @@ read_options() {
   done
   check_python_tests
   [[ -n $suite || -n $filter ]] || suite=quick
-  if [[ $suite == slow || $suite == all ]]; then with_python=true; else with_python=false install=false; fi
+  [[ $suite != failed || -z $filter && $with_checks == false ]] || reject "--failed selects the tests. Leave out --checks and --filter."
+  if [[ $suite =~ ^(medium|long|exhaustive|slow|all)$ ]]; then with_python=true; else with_python=false install=false; fi
 }
 
 check_python_tests() {
@@ -164,26 +174,42 @@ add_pytest_jobs() {
   done
 }
 
+add_python_jobs() {
+  local form=full
+  [[ $suite != long ]] || form=short
+  export STARLING_TEST_RESIDENT=${STARLING_TEST_RESIDENT-$PWD/tests/Testing/bin/Release/net10.0/Starling.Testing.dll}
+  # A pytest job runs one test at a time, and leaves its core idle whenever that test waits.
+  add_lane
+  [[ $suite == exhaustive ]] || add_pytest_jobs python 4 run_pytest "$(locate_main_python)"
+  ! has_current_python || add_pytest_jobs python-oldest-pytorch 2 repeat_pytest $form
+}
+
 add_jobs() {
-  local -A selections=([fast]='Category!=Slow&Category!=Integration' [quick]='Category!=Slow' [slow]='Category=Slow' [all]='')
+  local -A selections=(
+    [fast]='Category!=Slow&Category!=Integration'
+    [quick]='Category!=Slow'
+    [medium]='Category=Slow&Category!=Long&Category!=Exhaustive'
+    [long]='Category=Long&Category!=Exhaustive'
+    [exhaustive]='Category=Exhaustive'
+    [slow]='Category=Slow'
+    [all]=''
+  )
   local project
   jobs=()
   if [[ $suite == python ]]; then
     add_job python run_pytest "$(locate_main_python)" "${python_tests[@]}" "${options[@]}"
     return
   fi
+  # The linters fail most often, so they report first.
+  [[ $with_checks == false ]] || add_job linters run_check lint
   for project in "${projects[@]}"; do
     add_job "$project" run_dotnet "$project" "${selections[${suite:-all}]}"
   done
-  if [[ $with_python == true && -z $filter ]]; then
-    export STARLING_TEST_RESIDENT=${STARLING_TEST_RESIDENT-$PWD/tests/Testing/bin/Release/net10.0/Starling.Testing.dll}
-    # A pytest job runs one test at a time, and leaves its core idle whenever that test waits.
-    add_lane
-    add_pytest_jobs python 4 run_pytest "$(locate_main_python)"
-    ! has_current_python || add_pytest_jobs python-oldest-pytorch 2 repeat_pytest
+  if [[ $suite =~ ^(long|exhaustive|slow|all)$ && -z $filter ]]; then
+    add_python_jobs
   fi
   [[ $with_checks == false ]] || add_checks
-  [[ $with_python == true ]] || return 0
+  [[ $suite =~ ^(long|slow|all)$ ]] || return 0
   for project in "${projects[@]}"; do
     add_job "$project-current-pytorch" repeat_dotnet "$project"
   done
@@ -192,6 +218,7 @@ add_jobs() {
 summarise() {
   local passed failed skipped
   read -r passed failed skipped < <(find "$logs" -name '*.counts' -exec cat {} + | awk '{ p += $1; f += $2; s += $3 } END { print p + 0, f + 0, s + 0 }')
+  [[ $suite != failed ]] || ((passed + failed + skipped > 0)) || reject "the failed tests no longer exist. Run their suite again."
   [[ $suite != python ]] || ((passed + failed + skipped > 0)) || reject "no test ran. See $logs/python.log."
   ((passed + failed + skipped > 0)) || reject "no test${suite:+ of the $suite suite} matches the filter '$filter'. Try --filter FullyQualifiedName~PART_OF_A_NAME."
   if [[ $suite == quick || $suite == fast ]]; then
@@ -208,8 +235,7 @@ fi
 logs=.starling/tests/${suite:-all}
 scratch=$(mktemp -d)
 trap 'stop_progress; rm -rf "$scratch" ${in_memory:+"$in_memory"}' EXIT
-rm -rf "$logs"
-mkdir -p "$logs"
+[[ $suite != failed ]] || add_failed_jobs
 export STARLING_PYTHON=/usr/bin/python3
 # Both cores are busy, so threads of BLAS only spin, and profiling the SDK's short-lived processes only costs time.
 export OMP_NUM_THREADS=1 OPENBLAS_NUM_THREADS=1 DOTNET_TieredPGO=0
@@ -237,7 +263,11 @@ start_progress
 build_tests
 [[ $with_python == false ]] || compile_python_package
 use_memory_for_temporary_files
-add_jobs
+[[ $suite == failed ]] || add_jobs
+# The last results are kept until the build has succeeded, because --failed needs them.
+rm -rf "$logs"
+mkdir -p "$logs"
+echo "$logs" >.starling/tests/last-run
 begin_phase testing
 begin=$SECONDS
 run_lanes "$(count_lanes)"

@@ -5,6 +5,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 3 * * 0'
 
 permissions:
   contents: read
@@ -33,6 +35,9 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run
+        if: github.event_name != 'schedule'
+      - run: STARLING_TEST_NO_SKIP=1 ./starling test --exhaustive
+        if: github.event_name == 'schedule'
 
   quick-start:
     strategy:

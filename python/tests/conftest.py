@@ -38,6 +38,9 @@ def pytest_collection_modifyitems(items):
     if os.environ.get("STARLING_TEST_SECOND_PASS") == "1":
         left_out = Path(__file__).with_name("current-pytorch-only.txt").read_text().splitlines()
         items[:] = [item for item in items if f"{item.path.name}::{item.originalname}" not in left_out]
+    if os.environ.get("STARLING_TEST_FORM") == "short":
+        kept = Path(__file__).with_name("oldest-pytorch.txt").read_text().splitlines()
+        items[:] = [item for item in items if item.path.name in kept or f"{item.path.name}::{item.originalname}" in kept]
     # Otherwise every garbage collection scans all of PyTorch.
     gc.freeze()
     # tests/forking has raised the threshold for the imports, but some tests measure memory.

@@ -28,7 +28,6 @@ run_benchmark() {
 }
 
 add_checks() {
-  add_job linters run_check lint
   add_job documentation-site run_check tools/docs/build.py
   add_job benchmark run_check run_benchmark
   add_job generated-references run_check tools/docs/generate.py --check

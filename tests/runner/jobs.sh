@@ -68,9 +68,11 @@ repeat_dotnet() {
   STARLING_PYTHON=$(locate_current_python) STARLING_TEST_SECOND_PASS=1 run_dotnet "$1" Category=Python
 }
 
-# Repeats with Debian's Python what python/tests/current-pytorch-only.txt does not list.
+# Repeats with Debian's Python what python/tests/current-pytorch-only.txt does not list. The first argument is the form, `full` or `short`.
+# The short form runs only those of them that python/tests/oldest-pytorch.txt lists.
 repeat_pytest() {
-  [[ ${STARLING_TEST_BOTH_PYTHONS-} == 1 ]] || export STARLING_TEST_SECOND_PASS=1
+  [[ ${STARLING_TEST_BOTH_PYTHONS-} == 1 ]] || export STARLING_TEST_SECOND_PASS=1 STARLING_TEST_FORM=$1
+  shift
   run_pytest /usr/bin/python3 "$@"
 }
 

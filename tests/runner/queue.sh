@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Runs jobs side by side, and shows their progress. tests/run.sh sources this file.
 declare scratch logs
+# The jobs whose filter differs from that of the command line.
+declare -A job_filters=()
 
 # One lane for each core, as far as the memory allows: the largest test host needs 3 GB. There are at least two, because tests wait.
 count_lanes() {
@@ -53,11 +55,12 @@ begin_phase() {
 # if something failed. A job counts as failed until it has reported, so an error in these scripts cannot hide tests.
 run_job() {
   local name=$1 passed=0 failed=0 skipped=0 reasons='' begin=$SECONDS cpu line
-  local log=$logs/$name.log
+  local log=$logs/$name.log filter=${job_filters[$name]-$filter}
   shift
   # The test runners handle Ctrl-C and exit normally, so the queue would continue with the next job.
   trap 'exit 130' INT
   echo "0 1 0 0 0" >"$logs/$name.counts"
+  record_job "$@"
   touch "$scratch/running/$name"
   # Some of the server's tests have real deadlines, so all others yield the CPU to them.
   [[ $name == Server* ]] || renice -n 2 -p $BASHPID >/dev/null 2>&1 || true

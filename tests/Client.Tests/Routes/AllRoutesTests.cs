@@ -6,6 +6,7 @@ namespace Starling.Client.Tests.Routes;
 /// Runs generated experiments in every way that the command line offers. Each seed is a test of its own, so a long sweep reports every
 /// failure, and each experiment has its own time limit.
 /// </summary>
+[Long]
 public sealed class AllRoutesTests(RouteFixture fixture) : IClassFixture<RouteFixture>
 {
     private const int UsualCount = 25;

@@ -3,11 +3,13 @@ namespace Starling.Client.Tests.Shipping;
 /// <summary>
 /// Every example runs with the published tool, and ends in its recorded hash, which native kernels give on every machine. If the README
 /// beside an example runs it, that run is used. In this process, the first tenth is then repeated from the run's own experiment file.
-/// The pages in docs run <c>verify</c> on whole runs.
+/// The pages in docs run <c>verify</c> on whole runs. CI trains only the core algorithms' examples to their end, and a tenth of the others.
 /// </summary>
+[Long]
 public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExamplePages>, IDisposable
 {
     private const string Hashes = "tests/Client.Tests/Shipping/example-hashes.txt";
+    private const string TenthHashes = "tests/Client.Tests/Shipping/example-tenth-hashes.txt";
 
     private readonly TempFolder _folder = new();
 
@@ -19,8 +21,42 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
 
     [CommandsTheory]
     [MemberData(nameof(Pages))]
+    public void Commands_RunForATenthOfTheRounds(string page)
+    {
+        PageCommands.Run(page, _folder.Path, isTenth: true);
+
+        Assert.NotEmpty(Directory.GetFiles(_folder["runs"], "manifest.json", SearchOption.AllDirectories));
+    }
+
+    [Theory]
+    [MemberData(nameof(Files))]
+    public void FirstTenth_EndsInItsRecordedState(string file)
+    {
+        var experiment = ExperimentFile.Load(SourceTree.Path($"examples/{file}"));
+
+        var line = $"{TrainFirstTenth(experiment, experiment.Rounds)[^1].StateHash}  {file}";
+
+        Assert.True(File.ReadLines(SourceTree.Path(TenthHashes)).Contains(line), $"If the example is new or has changed, put this into {TenthHashes}: {line}");
+    }
+
+    [FashionMnistFact]
+    public void FirstTenthOfFashionMnist_EndsInItsRecordedState() => FirstTenth_EndsInItsRecordedState("fashion-mnist.yaml");
+
+    [Theory]
+    [InlineData("quickstart.yaml")]
+    [InlineData("fedau.yaml")]
+    [InlineData("fedspeed.yaml")]
+    [InlineData("dfedsam.yaml")]
+    [InlineData("onebit-adam.yaml")]
+    [InlineData("econtrol.yaml")]
+    public void CoreExample_RunsAndIsVerified(string file) => Example_RunsAndIsVerified(file);
+
+    [Exhaustive]
+    [CommandsTheory]
+    [MemberData(nameof(Pages))]
     public void Commands_Run(string page) => Assert.NotEmpty(pages.RunsOf(page));
 
+    [Exhaustive]
     [CommandsTheory]
     [MemberData(nameof(Files))]
     public void Example_RunsAndIsVerified(string file)
@@ -36,6 +72,7 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
         RepeatFirstTenth(run);
     }
 
+    [Exhaustive]
     [FashionMnistFact]
     public void FashionMnistExample_RunsAndIsVerified()
     {
@@ -45,7 +82,6 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
         RepeatFirstTenth(run);
     }
 
-    [Slow]
     [Fact]
     public Task ShakespeareExample_RunsAndIsVerified()
     {
@@ -76,15 +112,29 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
         var recorded = MetricsCsv.Read(Path.Combine(run, "metrics.csv"));
         var isFloat32 = Manifest.Read(Path.Combine(run, "manifest.json")).HasFloat32Metrics;
         var experiment = ExperimentFile.Load(Path.Combine(run, "experiment.yaml")).WithMetrics(isFloat32);
-        var repeated = new FirstRounds((recorded.Count + 9) / 10);
 
-        Assert.Throws<OperationCanceledException>(() => new Simulator(TimeProvider.System).Run(
-            experiment with { Output = experiment.Output with { Directory = _folder["again"] } }, repeated, CancellationToken.None));
+        var repeated = TrainFirstTenth(experiment, recorded.Count);
 
-        Assert.NotEmpty(repeated.Records);
-        Assert.Equal(recorded.Take(repeated.Records.Count).Select(Result), repeated.Records.Select(Result));
+        Assert.NotEmpty(repeated);
+        Assert.Equal(recorded.Take((recorded.Count + 9) / 10).Select(Result), repeated.Select(Result));
 
         static object Result(RoundRecord record) => (record.Round, record.StateHash, record.TrainLoss, record.BytesUp, record.BytesDown);
+    }
+
+    private List<RoundRecord> TrainFirstTenth(Experiment experiment, int rounds)
+    {
+        var first = new FirstRounds((rounds + 9) / 10);
+        experiment = experiment with { Output = experiment.Output with { Directory = _folder["tenth"] } };
+        try
+        {
+            new Simulator(TimeProvider.System).Run(experiment, first, CancellationToken.None);
+        }
+        catch (OperationCanceledException)
+        {
+            // The observer has ended the run. One that stops at a target can end before that.
+        }
+
+        return first.Records;
     }
 
     private string Run(string file, params string[] options)

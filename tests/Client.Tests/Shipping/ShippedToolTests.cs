@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Starling.Client.Tests.Shipping;
 
 /// <summary>What people get runs what the documents promise.</summary>
-[Slow]
+[Long]
 public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<ShippedPackages>, IDisposable
 {
     private static readonly string[] _ways = [nameof(ShippedPackages.Published), nameof(ShippedPackages.Installed), nameof(ShippedPackages.Program)];

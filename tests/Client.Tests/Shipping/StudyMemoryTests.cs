@@ -1,6 +1,6 @@
 namespace Starling.Client.Tests.Shipping;
 
-[Slow]
+[Long]
 public sealed class StudyMemoryTests
 {
     [Fact]

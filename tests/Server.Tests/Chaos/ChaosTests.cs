@@ -3,9 +3,13 @@ using Xunit.Abstractions;
 
 namespace Starling.Server.Tests.Chaos;
 
-[Slow]
+[Long]
 public sealed class ChaosTests(ITestOutputHelper output) : ChaosTest(output)
 {
+    [Fact]
+    public Task AServerOnFiles_IsKilledAtEightMoments() => AssertSame(new() { Experiments = Experiments, Kills = 8, Seed = 1 });
+
+    [Exhaustive]
     [Fact]
     public Task AServerOnFiles_IsKilledAtTwentyMoments() => AssertSame(new() { Experiments = Experiments, Kills = 20, Seed = 1 });
 

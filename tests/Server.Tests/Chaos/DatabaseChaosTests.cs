@@ -2,9 +2,13 @@ using Xunit.Abstractions;
 
 namespace Starling.Server.Tests.Chaos;
 
-[Slow]
+[Long]
 public sealed class DatabaseChaosTests(ITestOutputHelper output) : ChaosTest(output)
 {
+    [PostgresFact]
+    public Task AServerOnPostgres_IsKilledAtEightMoments() => AssertSame(new() { Experiments = Experiments, Kills = 8, Seed = 2, IsOnPostgres = true });
+
+    [Exhaustive]
     [PostgresFact]
     public Task AServerOnPostgres_IsKilledAtTwentyMoments() => AssertSame(new() { Experiments = Experiments, Kills = 20, Seed = 2, IsOnPostgres = true });
 

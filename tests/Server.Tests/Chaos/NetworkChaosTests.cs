@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace Starling.Server.Tests.Chaos;
 
-[Slow]
+[Long]
 public sealed class NetworkChaosTests(ITestOutputHelper output) : ChaosTest(output)
 {
     [NetworkFact]

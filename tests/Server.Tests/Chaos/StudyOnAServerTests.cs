@@ -3,7 +3,7 @@ using Xunit;
 namespace Starling.Server.Tests.Chaos;
 
 /// <summary>A study that runs on a server survives it.</summary>
-[Slow]
+[Long]
 public sealed class StudyOnAServerTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -2,7 +2,7 @@ using Starling.Simulation.Tests.Experiments.Reading;
 
 namespace Starling.Simulation.Tests.Generated;
 
-[Slow]
+[Long]
 public sealed class CostAgreementTests
 {
     private static readonly string[] _costSections =

@@ -4,7 +4,7 @@ namespace Starling.Simulation.Tests.Generated;
 /// Checks generated experiments against answers that are known in advance. STARLING_TEST_COMBINATIONS sets their number, and
 /// STARLING_TEST_FIRST_SEED the seed of the first.
 /// </summary>
-[Slow]
+[Long]
 public sealed class GeneratedCombinationTests : IDisposable
 {
     private const string Corrected = "scaffold feddyn fedspeed mifa fedvarp ef21 econtrol gradient_tracking beer";

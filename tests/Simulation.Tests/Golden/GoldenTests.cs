@@ -20,7 +20,7 @@ public class GoldenTests
     [InlineData("p1-econtrol-topk10-h0full")]
     public void ACoreAlgorithm_MeetsTheRecordedTrajectory(string name) => Run_MeetsTheRecordedTrajectory(name);
 
-    [Slow]
+    [Long]
     [Theory]
     [MemberData(nameof(Cases))]
     public void Run_MeetsTheRecordedTrajectory(string name)
