@@ -48,7 +48,7 @@ internal sealed class RunReport(
         ChartFigure.WriteSvg(folder.In("curves.svg"), charts);
         var curves = RunCurves.From(records, views.IsDecentralised);
         var run = ListedRun.From("run", Path.GetFileName(folder.Path), manifest.Status, text, curves);
-        new ReportPage(experiment.Name, Subtitle(RunConfiguration.From(text)), [new(run, curves.Thin(), views)])
+        new ReportPage(experiment.Name, RunConfiguration.From(text).DescribeRun(views), [new(run, curves.Thin(), views)])
         {
             Above = Html.Tiles(Tiles()) + RenderFindings()
                 + (HasSeededNoise ? Html.Paragraph($"Differential privacy: {views.Guarantee}.") : ""),
@@ -86,21 +86,6 @@ internal sealed class RunReport(
         return Facts(configuration.Written) + Html.Folded(others, Facts(configuration.Defaults));
 
         static string Facts(IEnumerable<ConfiguredKey> keys) => Html.Facts(keys.Select(key => (key.Name, key.Value)));
-    }
-
-    private string Subtitle(RunConfiguration configuration)
-    {
-        string?[] parts =
-        [
-            experiment.Algorithm.Name,
-            $"{views.Clients} {views.Member}s",
-            configuration.DescribeSection("topology"),
-            experiment.Data.ExternalClients == views.Clients ? null : configuration.DescribeSection("data.partition"),
-            $"{NumberFormat.Count(views.Parameters)} parameters",
-            $"{manifest.Rounds} rounds",
-            $"seed {manifest.Seed}",
-        ];
-        return string.Join(" · ", parts.OfType<string>());
     }
 
     // What matters first: of a private run ε, of an asynchronous one its time and staleness, and then what every run has.

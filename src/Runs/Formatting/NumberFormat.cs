@@ -46,6 +46,9 @@ internal static class NumberFormat
     /// <summary>A count with thousands separators. A mean below 1,000 has four significant digits.</summary>
     public static string Count(double? count) => count >= 1000 ? Format(count.Value, "#,0.##") : Number(count);
 
+    /// <summary>Returns "1 round" or "N rounds".</summary>
+    internal static string FormatRounds(int rounds) => rounds == 1 ? "1 round" : $"{rounds} rounds";
+
     /// <summary>Bytes in decimal units: 999 B, 2.6 kB.</summary>
     public static string Bytes(double? bytes, int decimals = 1) => bytes is { } value && ScaleFor(Unit.Bytes, value) is var (size, name)
         ? $"{(size == 1 ? Number(value, 3) : Fixed(value / size, decimals))} {name}"

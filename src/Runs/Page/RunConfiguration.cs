@@ -1,5 +1,6 @@
 using Starling.Experiments.Schema;
 using Starling.Experiments.Writing;
+using Starling.Experiments.Yaml;
 
 namespace Starling.Runs.Page;
 
@@ -19,16 +20,66 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
         return new([.. parts[false]], [.. parts[true]]);
     }
 
+    /// <summary>Returns a submitted file without the defaults that the command line spells out. Other files stay as they are.</summary>
+    public static string RemoveDefaults(string text)
+    {
+        var keys = ResolvedKeys.List(text).DistinctBy(key => key.Name).Select(key => new ConfiguredKey(key.Name, key.Value)).ToArray();
+        if (FormatYaml(keys) != text)
+            return text;
+        var values = keys.ToDictionary(key => key.Name, key => key.Value);
+        var root = ExperimentSchema.Root(Catalogue.BuiltIn);
+
+        // Each section keeps its first key, because a section with only defaults can turn a feature on.
+        var firsts = keys.DistinctBy(key => key.Name[..(key.Name.LastIndexOf('.') + 1)]).ToHashSet();
+        var chosen = keys.Where(key => firsts.Contains(key) || !IsDefault(root, key, "", values));
+        return FormatYaml(chosen.Where(key => key.Name != "output.directory"));
+    }
+
+    /// <summary>Describes a run in one line, for the heading of its report and of the dashboard.</summary>
+    public string DescribeRun(RunViews views)
+    {
+        string?[] parts =
+        [
+            FindKey("algorithm.name")?.Value,
+            $"{views.Clients} {views.Member}s",
+            DescribeSection("topology"),
+            FindKey("data.external_clients")?.Value == $"{views.Clients}" ? null : DescribeSection("data.partition"),
+            $"{NumberFormat.Count(views.Parameters)} parameters",
+            NumberFormat.FormatRounds(views.Participation.Taken.Columns),
+            FindKey("seed") is { } seed ? $"seed {seed.Value}" : null,
+        ];
+        return string.Join(" · ", parts.OfType<string>());
+    }
+
     /// <summary>Describes a section by its type and chosen options, as in "partition dirichlet (alpha 0.1)", or returns null.</summary>
     public string? DescribeSection(string section)
     {
-        var kind = Written.Concat(Defaults).FirstOrDefault(key => key.Name == $"{section}.kind");
+        var kind = FindKey($"{section}.kind");
         if (kind is null)
             return null;
         var chosen = Written.Where(key => key != kind && Configuration.IsIn(key.Name, section));
         var options = string.Join(", ", chosen.Select(key => $"{ExperimentLabels.ShortenKey(key.Name)} {key.Value}"));
         var type = $"{ExperimentLabels.ShortenKey(section)} {kind.Value}";
         return options == "" ? type : $"{type} ({options})";
+    }
+
+    private ConfiguredKey? FindKey(string name) => Written.Concat(Defaults).FirstOrDefault(key => key.Name == name);
+
+    private static string FormatYaml(IEnumerable<ConfiguredKey> keys)
+    {
+        var text = new StringBuilder();
+        string[] open = [];
+        foreach (var (name, value) in keys)
+        {
+            var path = name.Split('.');
+            var sections = path[..^1];
+            for (var depth = sections.CommonPrefixLength(open); depth < sections.Length; depth++)
+                text.Append(' ', 2 * depth).Append(sections[depth]).Append(":\n");
+            text.Append(' ', 2 * sections.Length).Append(path[^1]).Append(": ").Append(value).Append('\n');
+            open = sections;
+        }
+
+        return text.ToString();
     }
 
     // Where nobody writes them, they say what was found.

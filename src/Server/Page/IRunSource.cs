@@ -56,4 +56,15 @@ internal sealed record PageDetails(IReadOnlyList<RunFinding> Findings, RunViews?
 {
     /// <summary>The texts of the findings.</summary>
     public IReadOnlyList<string> Observations => RunFinding.ListTexts(Findings);
+
+    /// <summary>The line below the run's name; null in its first seconds.</summary>
+    public string? Subtitle => Views is null ? null : Configuration.DescribeRun(Views);
+
+    /// <summary>What a copy of the experiment starts from; null for a local run.</summary>
+    public SubmittedFile? Submitted { get; init; }
 }
+
+/// <summary>An experiment file as a server received it.</summary>
+/// <param name="Text">The keys that it sets, as YAML.</param>
+/// <param name="Inputs">The names of the files that were attached.</param>
+internal sealed record SubmittedFile(string Text, IReadOnlyList<string> Inputs);

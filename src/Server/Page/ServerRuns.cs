@@ -79,6 +79,13 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     public async Task<PageDetails> Details(string id)
     {
         var info = await control.Get(id);
+        var text = RunConfiguration.RemoveDefaults(info.Submission.Text);
+        return await ReadDetails(info) with { Submitted = new(text, [.. info.Submission.Inputs.Select(input => input.Name)]) };
+    }
+
+    private async Task<PageDetails> ReadDetails(ExperimentInfo info)
+    {
+        var id = info.Id;
         var configuration = RunConfiguration.From(info.Submission.ResolvedOrText);
         if (info.Status.Phase != ExperimentPhase.Complete)
         {

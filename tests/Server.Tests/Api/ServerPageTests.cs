@@ -77,6 +77,32 @@ public sealed class ServerPageTests : IDisposable
         await browser.WaitAsync("document.querySelector('#runs .running')");
     }
 
+    [BrowserFact]
+    public async Task ACopyWithAnotherLearningRate_IsSelected_AndHasTheLocalHash()
+    {
+        var file = SourceTree.Path("examples/quickstart.yaml");
+        await using var server = await RunningServer.Start(_folder["data"]);
+        await server.Submit(new ResolvedFile(ExperimentFile.Load(file)).Text);
+        await using var browser = await Browser.OpenAsync(server.Server.HttpUrl);
+        await browser.WaitAsync("document.querySelector('#runs .complete')");
+        var original = (string)(await browser.EvaluateAsync("[...chosen][0]"))!;
+
+        await browser.EvaluateAsync("document.querySelector('[aria-label=\"Copy quickstart\"]').click()");
+        await browser.WaitAsync("document.getElementById('new').open");
+        var copy = (string)(await browser.EvaluateAsync("document.querySelector('textarea').value"))!;
+        await SubmitAsync(browser, copy.Replace("learning_rate: 0.2", "learning_rate: 0.05"));
+        await browser.WaitAsync("document.querySelector('#plan > button')");
+        await browser.EvaluateAsync("document.querySelector('#plan > button').click()");
+        await browser.WaitAsync($"!chosen.has('{original}') && chosenRuns()[0]?.state === 'complete'");
+        await browser.WaitAsync("/^quickstart\\s+fedavg · 20 clients .* 30 rounds · seed 1$/.test(document.getElementById('title').innerText)");
+
+        var id = (string)(await browser.EvaluateAsync("[...chosen].join()"))!;
+        var expected = Undisturbed.FinalHash(File.ReadAllText(file).Replace("learning_rate: 0.2", "learning_rate: 0.05"));
+        Assert.Equal(expected, (await server.Experiments.GetAsync(new() { Id = id })).FinalHash);
+        Assert.DoesNotContain("momentum", copy);
+        Assert.Empty(browser.Errors);
+    }
+
     [Fact]
     public async Task APlan_SaysWhatIsWrongOrWhatItCosts_AndStoresNothing()
     {

@@ -8,6 +8,7 @@ const ACTIONS = [
   { name: "Cancel", states: ["queued", "running"], work: run => post(`/${run.id}/cancel`) },
   { name: "Resume", states: ["cancelled", "failed"], work: run => post(`/${run.id}/resume`) },
   { name: "Download", states: ["complete", "cancelled", "failed", "diverged"], needsRound: true, work: run => download(run) },
+  { name: "Copy", states: ["queued", "running", "complete", "cancelled", "failed", "diverged"], maxRuns: 1, work: run => copyRun(run) },
 ];
 
 // Buttons in the row of some runs, for those in whose state they can do something.
@@ -18,8 +19,8 @@ function showActions(row, runs) {
   row.dataset.actions = key;
   const place = row.querySelector(".actions") ?? element("span", "", { class: "actions" });
   const said = element("output");
-  place.replaceChildren(...ACTIONS.flatMap(({ name, states, needsRound, work }) => {
-    const some = runs.filter(run => states.includes(run.state) && (!needsRound || run.rounds_done > 0));
+  place.replaceChildren(...ACTIONS.flatMap(({ name, states, needsRound, maxRuns, work }) => {
+    const some = runs.filter(run => states.includes(run.state) && (!needsRound || run.rounds_done > 0)).slice(0, maxRuns);
     if (some.length === 0)
       return [];
     const button = element("button", some.length > 1 ? `${name} ${some.length}` : name, { type: "button", "aria-label": `${name} ${runs[0].name}` });
@@ -36,6 +37,20 @@ async function download(run) {
   setTimeout(() => URL.revokeObjectURL(address), 60000);
 }
 
+async function copyRun(run) {
+  const { submitted } = await (await ask(`/${run.id}/details`)).json();
+  text.value = submitted.text;
+  attached.clear();
+  submission.elements.files.value = "";
+  const inputs = submitted.inputs.length > 0 ? ` Attach its files again: ${submitted.inputs.join(", ")}.` : "";
+  document.getElementById("copied").textContent = `This is a copy of ${run.id}.${inputs}`;
+  plan.replaceChildren();
+  examples.selectedIndex = -1;
+  document.getElementById("new").open = true;
+  text.setSelectionRange(0, 0);
+  text.focus();
+}
+
 // The editor begins with an example that explains what there is, once somebody opens it.
 const examples = document.getElementById("example");
 document.getElementById("new").addEventListener("toggle", async () => {
@@ -46,10 +61,13 @@ document.getElementById("new").addEventListener("toggle", async () => {
   examples.replaceChildren(...names.map(name => element("option", name)));
   const take = () => {
     text.value = all[examples.value];
+    document.getElementById("copied").textContent = "";
     plan.replaceChildren();
   };
   examples.addEventListener("change", take);
-  if (!text.value)
+  if (text.value)
+    examples.selectedIndex = -1;
+  else
     take();
 });
 
@@ -104,8 +122,9 @@ submission.addEventListener("submit", async event => {
     const start = element("button", "Start", { type: "button" });
     start.addEventListener("click", async () => {
       start.disabled = true;
-      const said = await post("", checked).then(() => {
+      const said = await post("", checked).then(async reply => {
         attached.clear();
+        selectWhenListed((await reply.json()).id);
         return "The experiment was submitted and appears in the list.";
       }, fault => fault.message);
       plan.replaceChildren(element("p", said));

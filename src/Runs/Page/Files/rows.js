@@ -162,7 +162,17 @@ function fillCell(target, column, summary) {
   if (column === STATE_COLUMN) {
     const [{ state }] = summary.runs;
     target.className = summary.runs.every(run => run.state === state) ? `text ${state}` : "text";
+    showProgress(target, summary);
   }
+}
+
+// The column with the progress can be out of view, so an unfinished run also has it with its state.
+function showProgress(target, summary) {
+  const unfinished = { runs: summary.runs.filter(run => !["complete", "unreadable"].includes(run.state)) };
+  if (unfinished.runs.length === 1)
+    target.dataset.progress = ROUNDS_COLUMN.show(ROUNDS_COLUMN.read(unfinished), unfinished);
+  else
+    delete target.dataset.progress;
 }
 
 // Where nothing is new, nothing is laid out again.

@@ -14,6 +14,7 @@ const firstCurves = first.curves && takeCurves(first.curves).catch(tell);
 let isFetching = false; // curves are on their way
 let [total, listed] = [0, FIRST_LISTED]; // how many runs there are, and how many of the newest are listed
 let look = () => {}; // asks for the list without waiting any longer
+let started = ""; // the id of a run that this page has submitted, until it is listed
 let details = {}; // of which run in which state the views are, their text, and when they were asked for
 
 // The list of runs
@@ -38,6 +39,7 @@ function takeList(all) {
 
   if (isFirst && all.length > 0)
     selectAtStart(all);
+  selectStartedRun();
   followStudy();
 
   // The server reads the curves while the browser builds the list.
@@ -65,6 +67,19 @@ function selectAtStart(all) {
   isFollowingStudy = Boolean(view.study);
   if (newest)
     counted(all.filter(run => run.group === newest.group)).forEach(run => chosen.add(run.id));
+}
+
+function selectWhenListed(id) {
+  started = id;
+  selectStartedRun();
+  look();
+}
+
+function selectStartedRun() {
+  if (!runs.has(started))
+    return;
+  list.selectOnly([{ selectable: [runs.get(started)] }]);
+  started = "";
 }
 
 function followStudy() {
@@ -210,10 +225,16 @@ async function showDetails(wanted) {
   const warnings = document.getElementById("warnings");
   warnings.hidden = arms(wanted).length !== 1 || Boolean(findComparedStudy());
   const run = runs.get(shown.value);
+  const title = document.getElementById("title");
+  title.hidden = wanted.length !== 1;
   if (!run)
     return;
-  if (details.id !== run.id)
+  write(title.firstChild, run.name);
+  if (details.id !== run.id) {
     warnings.replaceChildren();
+    write(title.lastChild, "");
+  }
+
   const before = details.id === run.id ? details : {};
   const isSame = before.state === run.state;
   // A run that goes on has new views now and then, and a request that failed is made again.
@@ -229,6 +250,7 @@ async function showDetails(wanted) {
   details.text = text;
   const inputs = before.text ? [...place.querySelectorAll("input[type=range], input:checked")].map(({ name, value }) => [name, value]) : [];
   const found = JSON.parse(text);
+  write(title.lastChild, found.subtitle ?? "");
   warnings.replaceChildren(...listFindings(found.findings.filter(({ severity }) => severity !== "advice")));
   showRun(place, run, found);
   place.prepend(tilesOf(run, found.views, curves.get(run.id)));
