@@ -98,11 +98,27 @@ internal static partial class CommandLine
 
     // For an unknown command the parser reports several errors: a missing command, and each further word.
     private static IEnumerable<string> Faults(ParseResult parsed) =>
-        parsed.CommandResult.Command is { Subcommands: [_, ..] commands } && parsed.UnmatchedTokens is [var word, ..]
-        ? [$"Unknown command '{word}'{Spelling.Suggest(word, commands.Where(one => !one.Hidden).Select(one => one.Name))}."]
+        parsed.CommandResult.Command is { Subcommands: [_, ..] } command && parsed.UnmatchedTokens is [var word, ..]
+        ? [DescribeUnknownCommand(word, command)]
         : parsed.Errors.Select(fault => WrongNumber().Replace(fault.Message, found =>
             $"{found.Groups[2].Value}: '{found.Groups[1].Value}' is not "
                 + $"{(found.Groups[3].Value == "Double" ? "a number" : "an integer")}."));
+
+    private static string DescribeUnknownCommand(string word, Command parent)
+    {
+        var meant = (parent, word) switch
+        {
+            (_, "help") => "--help",
+            (RootCommand, "status") => "list",
+            (RootCommand, "download") => "fetch",
+            (RootCommand, "partition") => "data show",
+            _ => null,
+        };
+        if (meant is not null)
+            return $"Unknown command '{word}'. Did you mean `{CommandPath(parent)} {meant}`?";
+        var names = parent.Subcommands.Where(one => !one.Hidden).Select(one => one.Name);
+        return $"Unknown command '{word}'{Spelling.Suggest(word, names)}.";
+    }
 
     // The parser names types of .NET.
     [GeneratedRegex("^Cannot parse argument '(.*)' for option '(.*)' as expected type '.*System\\.(Int32|Int64|Double)\\]?'\\.$")]

@@ -28,6 +28,13 @@ internal static class UnknownOptions
         var run = parsed.RootCommandResult.Command.Subcommands.Single(command => command.Name == "run");
         if (parsed.CommandResult.Command.Name == "submit" && run.Options.Any(known => known.Name == option))
             return $"{message} To use it on a server, pass it to `starling run FILE --server URL`.";
+        if (parsed.CommandResult.Command.Name == "resume" && option == "--set")
+        {
+            return FindValue().Split('=', 2) is ["rounds", var rounds]
+                ? $"{message} To extend the run, use --rounds {rounds}."
+                : $"{message} A run keeps its settings; to change one, pass the option to `starling run FILE`.";
+        }
+
         string[] names = [.. parsed.CommandResult.Command.Options.Where(known => !known.Hidden).Select(known => known.Name)];
         var key = option.TrimStart('-').Replace('-', '_');
         if (names.Contains("--set") && ExperimentSchema.Root(Catalogue.BuiltIn).Keys.FirstOrDefault(one => one.Name == key) is { } found)

@@ -12,7 +12,7 @@ public sealed partial class NewExperimentTests : IDisposable
     public static TheoryData<string[]> Offers =>
     [
         .. from paragraph in Template.Read("experiment.yaml").Split("\n\n")
-           let lines = Offer().Matches(paragraph)
+           let lines = Offer().Matches(paragraph.Replace(",\n#  ", ",").Replace("  # partition", "# data.partition"))
            from together in lines.GroupBy(line => lines.TakeWhile(other => other != line).Count(other => other.Groups[1].Value == line.Groups[1].Value))
            select together.Select(line => $"{line.Groups[1].Value}={line.Groups[2].Value}").ToArray(),
     ];
@@ -30,6 +30,7 @@ public sealed partial class NewExperimentTests : IDisposable
 
         Assert.Equal((0, $"Created {name}.yaml, which uses FedAvg. Run it with: starling run {name}.yaml\n"), (written.Code, written.Output));
         Assert.Contains($"starling run {name}.yaml", text, StringComparison.Ordinal);
+        Assert.DoesNotContain(text.Split('\n'), line => line.Length > 80);
         var run = Run([.. written.Output.Trim().Split("starling ")[1].Split(' '), "--quiet"]);
         Assert.Equal((0, ""), (run.Code, run.Errors));
         File.AppendAllText(_folder[$"{name}.yaml"], "# mine\n");
@@ -65,6 +66,6 @@ public sealed partial class NewExperimentTests : IDisposable
     private (int Code, string Output, string Errors) Run(params string[] command) =>
         TestProcess.Run(new("dotnet", [PublishedTool.Assembly, .. command]) { WorkingDirectory = _folder.Path });
 
-    [GeneratedRegex("^# ([a-z]+): ({.*})", RegexOptions.Multiline)]
+    [GeneratedRegex("^# ([a-z.]+): ({.*})", RegexOptions.Multiline)]
     private static partial Regex Offer();
 }

@@ -3,6 +3,8 @@ namespace Starling.Client.Commands;
 /// <summary><c>starling resume</c>: goes on with a run that was interrupted, or beyond its end.</summary>
 internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
 {
+    private const int MaxListedRuns = 10;
+
     private readonly Argument<string> _directory = new("run-dir")
     {
         Description = "The run directory, or the experiment id with --server.",
@@ -29,12 +31,29 @@ internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
     {
         var (run, display) = (parsed.GetValue(_directory)!, _displays.Create(parsed, terminal));
         if (!_server.IsGiven(parsed))
+        {
+            var directory = FindRun(run, parsed.GetValue(_rounds));
             return await new RunWatch(terminal, display).FollowAsync(
-                watch => Simulator.Resume(run, watch, cancellation, catalogue: catalogue, rounds: parsed.GetValue(_rounds)));
+                watch => Simulator.Resume(directory, watch, cancellation, catalogue: catalogue, rounds: parsed.GetValue(_rounds)));
+        }
+
         if (parsed.GetValue(_rounds) is { } rounds)
             throw new InputException($"--rounds: a run on a server cannot be extended; submit its file again with --set rounds={rounds}.");
         using var server = _server.Connect(parsed);
         var experiment = await server.Resume(run, cancellation);
         return await new RemoteWatch(terminal, display, server).FollowAsync(experiment.Id, root: null, cancellation);
+    }
+
+    // An experiment's directory stands for its only run.
+    private string FindRun(string path, int? rounds)
+    {
+        var runs = RunFolder.ExpandDirectory(path);
+        if (runs is [var only])
+            return only;
+        var plugIn = ProgramFile.Running is { } program ? $" {terminal.Error.QuotePath(program.Path)}" : "";
+        var option = rounds is null ? "" : $" --rounds {rounds}";
+        foreach (var run in runs.TakeLast(MaxListedRuns))
+            terminal.Error.WriteCommand("  ", $"starling resume{plugIn} {terminal.Error.QuotePath(run)}{option}");
+        throw new InputException($"{path}: this directory has {runs.Length} runs; choose one, as above. The newest is listed last.");
     }
 }

@@ -88,7 +88,7 @@ internal sealed record PlanView(
 
     /// <summary>One line, and one for each note.</summary>
     public override string ToString() =>
-        $"{Name}: {Algorithm}, {Clients} clients, {Parameters:N0} parameters, {Rounds} rounds"
+        $"{Name}: {Algorithm}, {Clients} clients, {Parameters:N0} parameters, {NumberFormat.FormatRounds(Rounds)}"
         + (DoneRounds > 0 ? $", {DoneRounds} already done" : "")
         + string.Concat(Notes.Select(note => $"\n{note}"));
 }

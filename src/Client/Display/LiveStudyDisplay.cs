@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Starling.Client.Display;
 
-/// <summary>Shows a study in a terminal: a line for each finished run, and below them the running ones and the time left.</summary>
+/// <summary>Shows a study in a terminal: a progress bar, the time left and the running runs.</summary>
 internal sealed class LiveStudyDisplay : IStudyDisplay
 {
     private const int MaxListedRuns = 8;
@@ -26,8 +26,6 @@ internal sealed class LiveStudyDisplay : IStudyDisplay
     {
         if (step.IsReused)
             _reused++;
-        else
-            _terminal.Out.WriteLine($"finished {step.Done}/{_study.Runs}: {StudyDisplay.NameRun(step.Run, step.IsTrial, step.Location)}");
     }
 
     public void Dispose()

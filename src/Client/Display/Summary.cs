@@ -65,9 +65,10 @@ internal static class Summary
     {
         var remark = end.Remark ?? "";
         var warnings = end.Findings.Count(finding => finding.Severity != Severities.Advice);
+        var directory = end.Directory is null ? RunFolder.Placeholder : terminal.Out.QuotePath(end.Directory);
         foreach (var finding in end.Findings.Take(Math.Max(warnings, MaxWithAdvice)))
         {
-            terminal.Out.WriteLine($"- {finding.Text}");
+            terminal.Out.WriteLine($"- {finding.Text.Replace(RunFolder.Placeholder, directory, StringComparison.Ordinal)}");
             remark = remark.Replace(finding.Text, "", StringComparison.Ordinal).Trim();
         }
 

@@ -4,6 +4,9 @@ namespace Starling.Experiments.Setup;
 /// <param name="path">Full path of the directory.</param>
 public sealed class RunFolder(string path)
 {
+    /// <summary>Stands for the directory in stored findings, because runs are moved and shared.</summary>
+    internal const string Placeholder = "RUN_DIR";
+
     /// <summary>Full path of the directory.</summary>
     public string Path { get; } = path;
 

@@ -73,11 +73,11 @@ internal static class ClientObservations
 
     /// <summary>The models of nodes do not come closer, and are worse for it.</summary>
     public static Observation NodesStayApart { get; } = new("nodes_stay_apart", run =>
-        run.Mixing is { } mixing && Trend.FromRecords(run.Records, r => r.ConsensusDistance) is { } distance
+        run.Mixing is not null && Trend.FromRecords(run.Records, r => r.ConsensusDistance) is { } distance
         && distance.Last >= Shrunk * distance.Middle
         && run.Records[^1] is { MeanNodeAccuracy: { } own, TestAccuracy: { } common } && own <= common - Behind
             ? $"The nodes are not reaching consensus: their mean test accuracy is {Percent(own)}, but their averaged model reaches "
-                + $"{Percent(common)}.{(run.SampledGossip is { } note ? $" Check {note}." : Closer(TopologyReport.Of(mixing)))}"
+                + $"{Percent(common)}.{AdviseOnConsensus(run)}"
             : null);
 
     /// <summary>A push-sum weight became so small that its node's steps were more than a thousand times the learning rate.</summary>
@@ -112,4 +112,7 @@ internal static class ClientObservations
         <= Listed => $"Clients {string.Join(", ", clients[..^1])} and {clients[^1]}",
         _ => $"{clients.Length} of {of} clients ({string.Join(", ", clients[..Listed])}, …)",
     };
+
+    private static string AdviseOnConsensus(ObservedRun run) =>
+        run.HasFewActiveEdges ? " Let more nodes participate in each round." : Closer(TopologyReport.Of(run.Mixing!));
 }

@@ -189,7 +189,7 @@ internal static class LearningObservations
         return $"{what} at the end: it averaged {text(trend.Last)} in the last {rounds} rounds and {text(trend.Before)} in the "
             + $"previous {rounds}. "
             + (run.CanResume
-                ? $"Continue training with `starling resume{program} RUN_DIR --rounds {more}`{Price(run, more)}."
+                ? $"Continue training with `starling resume{program} {RunFolder.Placeholder} --rounds {more}`{Price(run, more)}."
                 : $"Rerun with `--set rounds={more}`.");
     }
 

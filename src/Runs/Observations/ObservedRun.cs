@@ -39,8 +39,8 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     /// <summary>Returns advice if a setting is known to make the loss grow.</summary>
     public Func<string?>? FindRemedy { get; init; }
 
-    /// <summary>The note that sampling leaves most edges of the graph unused, or null.</summary>
-    public string? SampledGossip { get; init; }
+    /// <summary>Whether sampling leaves most edges of the graph unused.</summary>
+    public bool HasFewActiveEdges { get; init; }
 
     /// <summary>The note that a compression error can grow, or null.</summary>
     public string? GrowingError { get; init; }
@@ -108,7 +108,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
             HasPersonalPart = setup.HasPersonalPart,
             GrowingError = Instabilities.DescribeGrowingErrors(setup.Experiment, setup.Problem.Layout.Dim).FirstOrDefault(),
             FindRemedy = setup.Runtime.Settings.FindRemedy,
-            SampledGossip = ConvergenceNotes.CheckSampledGossip(setup),
+            HasFewActiveEdges = ConvergenceNotes.CheckSampledGossip(setup) is not null,
             DeclaredGradients = setup.Local.PartialWork is null && CorrectionScope.Find(Rule.CountedGradients).Affects(setup)
                 ? CountDeclared(setup, totals)
                 : null,

@@ -14,7 +14,7 @@ internal static class PlanRows
     {
         var (experiment, samples, memory) = (setup.Experiment, plan.Samples, plan.Memory);
         var dim = setup.Architecture.Parameters.Dim;
-        yield return ("experiment", $"{experiment.Name}: {experiment.Algorithm.Name}, {experiment.Rounds} rounds");
+        yield return ("experiment", $"{experiment.Name}: {experiment.Algorithm.Name}, {NumberFormat.FormatRounds(experiment.Rounds)}");
         var external = setup.HasExternalClients ? $" ({setup.ExternalClients} external)" : "";
         var inRound = $"{Number(plan.Prediction.MeanParticipants)} per round"
             + (setup.NewExchanges is not null ? " on average"

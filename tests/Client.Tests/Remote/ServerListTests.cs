@@ -21,6 +21,7 @@ public sealed class ServerListTests(ServedFolder served) : IClassFixture<ServedF
 
         Assert.Equal(ExitCode.Unreachable, alone.Code);
         Assert.Contains($"{down}/: the server cannot be reached: the connection was refused. Start a server", alone.Error);
+        Assert.Contains("To see local runs, use `starling page`", alone.Error);
         Assert.True(listed.Code == ExitCode.Done, listed.Error);
     }
 

@@ -54,7 +54,7 @@ public sealed class RunInTerminalTests : IDisposable
         using var terminal = Start("run small.yaml --seeds 2");
 
         Assert.Matches(StudyTable, terminal.Finish());
-        Assert.Contains("finished 2/2: small, seed", terminal.Screen);
+        Assert.DoesNotContain("finished", terminal.Screen);
         ScreenText.AssertFits(terminal.Screen);
     }
 

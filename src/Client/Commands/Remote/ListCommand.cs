@@ -33,7 +33,7 @@ internal static class ListCommand
             // Filtering here also works with servers of earlier versions.
             var listed = connection.List(newest: wanted.Length == 0 ? count : 0, cancellation);
             var matching = listed.Where(experiment => wanted.Length == 0 || wanted.Contains(Word(experiment)));
-            var experiments = await matching.TakeLast(count).ToArrayAsync(cancellation);
+            var experiments = await ReadAsync(matching.TakeLast(count), cancellation);
             if (parsed.GetValue(json))
                 JsonLines.Write(terminal, experiments.Select(Json));
             else if (experiments.Length == 0 && terminal.IsInteractive)
@@ -41,6 +41,18 @@ internal static class ListCommand
             else
                 WriteTable(terminal, experiments);
         });
+    }
+
+    private static async Task<Experiment[]> ReadAsync(IAsyncEnumerable<Experiment> experiments, CancellationToken cancellation)
+    {
+        try
+        {
+            return await experiments.ToArrayAsync(cancellation);
+        }
+        catch (ServerException e) when (e.IsAway)
+        {
+            throw new ServerException($"{e.Message} To see local runs, use `starling page` or `starling compare runs/NAME`.", e.Code);
+        }
     }
 
     private static void CheckFilter(string[] states, int limit)
