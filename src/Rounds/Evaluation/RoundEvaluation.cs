@@ -155,6 +155,7 @@ internal sealed class ModelEvaluation
     private readonly SampleResults _test;
     private readonly SampleResults? _robust;
     private readonly bool _addsBalanced;
+    private readonly bool _hasMatrix;
 
     public ModelEvaluation(RunSetup setup, Workers workers)
     {
@@ -176,6 +177,7 @@ internal sealed class ModelEvaluation
         if (_samples.Classes > 2 && setup.Experiment.Metrics.Contains(TestMetrics.Auc))
             _test = _test.WithProbabilities(_samples.Classes);
         _addsBalanced = RequestedMetrics.AddsBalanced(setup);
+        _hasMatrix = EvaluationFile.HasMatrix(setup);
         _robust = setup.TestPerturbation is null ? null : SampleResults.For(_testRows.Length);
         Landscape = new(setup, workers, evaluated, _train);
     }
@@ -212,7 +214,7 @@ internal sealed class ModelEvaluation
             hasLoss ? test?.MeanLoss : null,
             CountsClasses ? test?.Accuracy : null,
             AddBalanced(_requested.Values(test, metrics, clients, personal, robust)),
-            CountsClasses && _samples is { IsText: false, Classes: > 0 } ? metrics?.Confusion : null,
+            _hasMatrix ? metrics!.Confusion : null,
             clients,
             personal);
     }

@@ -191,6 +191,8 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         var isWritten = rows.Count >= round && rows[round - 1].StateHash == last.StateHash;
         _records.AddRange(rows.Take(round - 1));
         last = isWritten ? rows[round - 1] : RestoreLoggedValues(last);
+        last = RoundEvaluation.RemoveFormerSharpness(_setup.Experiment, last);
+
         // Where the run goes on beyond its end, this round may have been evaluated only because it was the last.
         _records.Add(RoundEvaluation.IsKept(_setup.Experiment, last) ? last : _logged.RemoveEvaluation(last));
         rounds.Load(checkpoint);

@@ -42,6 +42,8 @@ internal sealed record OutputOption(string Set, params string[] Needs)
         new(RequestMetric("rmse"), Regression),
         new(RequestMetric("mae"), Regression),
         new(RequestMetric("r2"), Regression),
+        new(RequestMetric("gradient_norm")),
+        new(RequestMetric("sharpness")),
         new(RequestMetric("upload_norm")) { IsAllowedOnRing = false },
         new(RequestMetric("compression_error"), "compression.up={ kind: top_k, fraction: 0.5 }") { IsAllowedOnRing = false },
     ];
