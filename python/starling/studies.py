@@ -71,7 +71,8 @@ def study(
     arms: Mapping[str, Union[AnyPath, Mapping[str, Any]]], *, seeds: int = 5, out: AnyPath = "study",
     tune: Optional[Mapping[str, Iterable[Any]]] = None, vary: Optional[Mapping[str, Iterable[Any]]] = None, measure: Optional[str] = None,
     server: Union[str, Sequence[str], None] = None, token_file: Optional[AnyPath] = None, keep_checkpoints: bool = False,
-    on_round: Optional[Callable[[Dict[str, Any]], object]] = None, plug_in: Optional[AnyPath] = None, **keys: Any,
+    on_round: Optional[Callable[[Dict[str, Any]], object]] = None, plug_in: Optional[AnyPath] = None, tune_seeds: int = 1,
+    **keys: Any,
 ) -> Study:
     """
     Run experiments over several seeds, and test whether their results differ from those of the first.
@@ -86,13 +87,14 @@ def study(
         tune: Runs a grid search on validation data for each arm and setting first, as in {"local.learning_rate": [0.1, 0.4]}. A dict arm's
             own key `tune` replaces this grid, and a file's adds to it.
         vary: Runs a parameter sweep over one or two dotted keys, as in {"data.partition.alpha": [0.1, 1, 10]}.
-        measure: The column of metrics.csv to tune and compare by, such as "mean_node_accuracy".
+        measure: The column of metrics.csv to tune and compare by, such as "mean_node_accuracy", or a cost such as "rounds_to:0.9".
         server: Run the experiments on this server, as in `run`. By default, they run on this machine.
         token_file: A file with the token for `server`. By default, the token is read from $STARLING_TOKEN, if that is set.
         keep_checkpoints: Keep the final checkpoint of each run, so that a later call with more `rounds` extends the runs.
         on_round: As in `run`, and the dict also has `arm`, `seed` and `setting`, a dict of the varied keys that apply to the arm. It is not
             called for tuning runs or kept runs.
         plug_in: A file that defines or imports all classes that the arms name, as on the command line.
+        tune_seeds: The number of seeds over which each tuning candidate is averaged.
         keys: The keys that all arms have. They override those of a file, as in `run`. A dict arm's key replaces the whole section of that
             name, and its dotted key replaces one value.
 
@@ -109,6 +111,8 @@ def study(
     options = ["--seeds", str(int(seeds)), "--out", os.fspath(out), *server_options(server, token_file)]
     if measure is not None:
         options.append(f"--measure={measure}")
+    if tune_seeds != 1:
+        options.append(f"--tune-seeds={tune_seeds}")
     if keep_checkpoints:
         options.append("--keep-checkpoints")
     with temporary.create_folder() as folder:

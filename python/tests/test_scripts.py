@@ -74,6 +74,19 @@ def test_a_class_from_a_cell_runs_in_a_study_and_results_display(folder):
     assert "baseline" in study._repr_html_() and "data:image/svg+xml" in study._repr_html_()
 
 
+def test_a_cost_is_tuned_over_several_seeds_and_compared_as_a_ratio(folder):
+    keys = {
+        "rounds": 8, "data": {"source": "digits", "clients": 2}, "model": {"kind": "linear"}, "algorithm": {"name": "fedavg"},
+        "local": {"steps": 1, "batch_size": "full", "learning_rate": 0.5},
+    }
+    arms = {"slow": {}, "fast": {"local.steps": 4, "tune": {"local.learning_rate": [0.001, 0.5]}}}
+    study = package.study(arms, seeds=1, measure="rounds_to:0.5", tune_seeds=2, **keys)
+
+    slow, fast = (1 + np.argmax(run["test_accuracy"] >= 0.5) for run, in study.runs.values())
+    assert study.table[1]["ratio"] == pytest.approx(fast / slow)
+    assert len(list(study.path.glob("tuning/*/*/manifest.json"))) == 4
+
+
 def test_a_sweep_has_a_row_and_runs_for_each_value(folder):
     keys = {
         "rounds": 2, "data": {"source": "digits", "clients": 4, "partition": {"kind": "iid"}}, "model": {"kind": "linear"},

@@ -55,7 +55,7 @@ internal static class RunCharts
     }
 
     /// <summary>A column's name as people read it: "f1_macro" is "F1 macro".</summary>
-    internal static string TitleOf(string column) => char.ToUpperInvariant(column[0]) + column[1..].Replace('_', ' ');
+    internal static string TitleOf(string column) => TextLayout.CreateTitle(column);
 
     private static Quantity ChooseQuantity(RoundColumn column) =>
         column.Unit == Unit.Share ? Quantity.Accuracy : new("", Unit.Number, MayBeLog: column.Name == LandscapeMetrics.GradientNorm);

@@ -49,6 +49,12 @@ public sealed class PageStudyTests : IDisposable
         await link.WaitAsync("document.querySelectorAll('#better .interval').length === 7");
         await link.WaitAsync("document.querySelectorAll('#better .interval.k1').length > 0");
         Assert.Equal(["mean_node_accuracy"], await ReadAsync(link, "#measure :checked"));
+
+        await link.EvaluateAsync("""
+            document.querySelector('#measure [value^="rounds_to:"]').selected = true;
+            document.querySelector('#measure').dispatchEvent(new Event('change'))
+            """);
+        await link.WaitAsync("document.querySelector('#better').textContent.includes('rounds to mean node accuracy')");
         Assert.Empty(browser.Errors.Concat(link.Errors));
     }
 

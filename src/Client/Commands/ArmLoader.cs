@@ -147,6 +147,7 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         var arm = new PlannedArm(source.Name, Path.GetFileName(path), [.. candidates])
         {
             Setting = setting,
+            TuningSeeds = request.TuningSeeds,
             Untuned = values[0].Count > 0 ? ReadIfValid(path, sets) : null,
         };
         ValidateRuns(arm, files, setting.Qualify(source.AlgorithmOverride is null ? arm.File : arm.Name));
@@ -165,8 +166,9 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
             validator.ValidateSeeds(file, label, finished);
         foreach (var (candidate, file) in arm.Candidates.Zip(files))
         {
-            if (arm.Distinct.Count > 1 && before?.Search?.Tried.Any(candidate.HasValuesOf) != true)
-                validator.ValidateTrial(file, label);
+            var wasTried = before?.Search?.Tried.Any(candidate.HasValuesOf) == true && arm.TuningSeeds <= (former?.TuningSeeds ?? 1);
+            if (arm.Trials > 0 && !wasTried)
+                validator.ValidateTrial(file, label, arm.TuningSeeds);
         }
     }
 

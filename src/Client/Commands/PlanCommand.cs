@@ -21,6 +21,11 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
         HelpName = "N",
     };
     private readonly Option<string[]> _tune = CreateKeyOption("--tune", "tunes");
+    private readonly Option<string?> _tuneSeeds = new("--tune-seeds")
+    {
+        Description = "With --duration: estimate a study with N tuning seeds.",
+        HelpName = "N",
+    };
     private readonly Option<string[]> _vary = CreateKeyOption("--vary", "varies");
     private readonly Option<bool> _json = JsonLines.Option();
 
@@ -31,7 +36,7 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
         "starling plan examples/quickstart.yaml --duration",
         "starling plan fedavg.yaml scaffold.yaml --duration --seeds 5 --vary data.partition.alpha=0.1,1,10")
     {
-        _files, _sets, _duration, _seeds, _tune, _vary, _json,
+        _files, _sets, _duration, _seeds, _tune, _tuneSeeds, _vary, _json,
     }.Does((parsed, cancellation) => Task.Run(() => Execute(parsed, cancellation), cancellation));
 
     private static Option<string[]> CreateKeyOption(string name, string verb) => new(name)
@@ -46,8 +51,11 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
         var seeds = parsed.GetValue(_seeds);
         var request = new StudyRequest(
             parsed.GetValue(_files)!, parsed.GetValue(_sets)!, parsed.GetValue(_tune)!, parsed.GetValue(_vary)!,
-            RunCommand.SeedsOf(seeds ?? "1"), Measure: null);
-        if (seeds is null && request is { Paths.Length: 1, Tune: [], Vary: [] })
+            RunCommand.SeedsOf(seeds ?? "1"), Measure: null)
+        {
+            TuningSeeds = RunCommand.SeedsOf(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
+        };
+        if (seeds is null && request is { Paths.Length: 1, Tune: [], Vary: [], TuningSeeds: 1 })
             PlanRun(parsed, CheckedFile.Load("plan", request.Paths, request.Sets, catalogue).Single(), cancellation);
         else if (parsed.GetValue(_duration))
             PlanStudy(parsed, request, cancellation);

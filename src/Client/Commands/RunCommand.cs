@@ -24,6 +24,11 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         HelpName = "KEY=A,B,...",
         Arity = ArgumentArity.OneOrMore,
     };
+    private readonly Option<string?> _tuneSeeds = new("--tune-seeds")
+    {
+        Description = "With --seeds: average each tuning candidate over N seeds. Default: 1.",
+        HelpName = "N",
+    };
     private readonly Option<string[]> _vary = new("--vary")
     {
         Description = "With --seeds: run a parameter sweep, which repeats the study for each value of this key and plots the results "
@@ -58,7 +63,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         "starling run examples/quickstart.yaml --page",
         "starling run examples/quickstart.yaml --server http://127.0.0.1:5080")
     {
-        _files, _sets, _out, _seeds, _tune, _vary, _measure, _keepCheckpoints, _launcher, _page, _server.All, _displays.All,
+        _files, _sets, _out, _seeds, _tune, _tuneSeeds, _vary, _measure, _keepCheckpoints, _launcher, _page, _server.All, _displays.All,
     }.Does(ExecuteAsync);
 
     private async Task<int> ReportLeftRunsAsync(Task<int> study, ParseResult parsed, ServerConnection? server)
@@ -136,6 +141,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             _measure.Read(parsed))
         {
             Launcher = LauncherRequest.Parse(parsed.GetValue(_launcher)),
+            TuningSeeds = SeedsOf(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
         };
         await using var page = parsed.GetValue(_page) ? await OpenPageAsync(folder, cancellation) : null;
         var command = new StudyCommand(terminal, _displays, catalogue) { KeepsCheckpoints = parsed.GetValue(_keepCheckpoints) };
@@ -154,9 +160,9 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    public static int SeedsOf(string text) =>
+    public static int SeedsOf(string text, string option = "--seeds") =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var seeds) && seeds is >= 1 and <= MostSeeds ? seeds
-        : throw new InputException($"--seeds: expected an integer from 1 to {MostSeeds}, got {text}.");
+        : throw new InputException($"{option}: expected an integer from 1 to {MostSeeds}, got {text}.");
 
     private void Check(ParseResult parsed, bool isRemote)
     {
@@ -174,6 +180,8 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         }
         else if (parsed.GetValue(_tune) is { Length: > 0 } && parsed.GetValue(_seeds) is null)
             throw new InputException("--tune: tuning requires a study with several seeds; add --seeds 5.");
+        if (parsed.GetValue(_tuneSeeds) is not null && parsed.GetValue(_seeds) is null)
+            throw new InputException("--tune-seeds: this option is for a study's grid search; use it with --seeds 5 and --tune KEY=A,B.");
         if (parsed.GetValue(_keepCheckpoints) && parsed.GetValue(_seeds) is null)
             throw new InputException("--keep-checkpoints: this option is for a study; add --seeds 5. A single run keeps its checkpoint.");
         if (isRemote && parsed.GetValue(_keepCheckpoints))

@@ -43,17 +43,21 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
         }
     }
 
-    /// <summary>Loads the tuning run of a candidate, which has its own seed and fewer training samples.</summary>
+    /// <summary>Loads the tuning runs of a candidate, which have their own seeds and fewer training samples.</summary>
     /// <exception cref="InputException">It is invalid.</exception>
-    public void ValidateTrial(CheckedFile file, string label)
+    public void ValidateTrial(CheckedFile file, string label, int tuningSeeds)
     {
         if (file.Experiment.Federation.TestBed)
             throw new InputException($"{label}: federation.test_bed: devices cannot tune; tune without --server, and set those values.");
         if (file.Experiment.HasExternalClients)
             throw new InputException($"{label}: tuning needs a validation split, which external clients do not make; use --vary instead.");
-        var trial = Search.Trial(file.Experiment, _firstSeed ??= file.Experiment.Seed);
-        if (FindErrors(file, trial, label) is [_, ..] errors)
-            throw InputException.From([.. errors.Select(error => error.AddContext($"in a tuning run, at seed {trial.Seed}"))]);
+        var first = _firstSeed ??= file.Experiment.Seed;
+        for (var index = 0; index < tuningSeeds; index++)
+        {
+            var trial = Search.Trial(file.Experiment, first + (ulong)index, Measure);
+            if (FindErrors(file, trial, label) is [_, ..] errors)
+                throw InputException.From([.. errors.Select(error => error.AddContext($"in a tuning run, at seed {trial.Seed}"))]);
+        }
     }
 
     // In a sweep, one note often applies to every setting.
@@ -66,7 +70,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
     private void AddEvaluationCost(RunSetup setup)
     {
         var measure = Measure ?? Measure.All.FirstOrDefault(one => Measure.ColumnsOf(setup).Contains(one.Column));
-        _needsAllLossSamples |= setup.Experiment.Evaluation.PerClient || measure is { IsOnTrainingData: true };
+        _needsAllLossSamples |= setup.Experiment.Evaluation.PerClient || measure is { Metric.IsOnTrainingData: true };
         if (EvaluationCost.Find(setup) is { } cost)
             _evaluationCosts.Add(cost);
     }

@@ -29,13 +29,13 @@ internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, IRem
             try
             {
                 var experiment = Load(path, sets, Read(line, place), place);
-                var trial = new PlannedRun(experiment.Name, Search.Trial(experiment, experiment.Seed));
-                if (measure?.ErrorFor(path, [.. Measure.ColumnsOf(Simulator.Load(trial.Experiment))]) is { } missing)
+                var trial = new PlannedRun(experiment.Name, Search.Trial(experiment, experiment.Seed, measure));
+                if (measure?.FindError(path, Simulator.Load(trial.Experiment)) is { } missing)
                     throw new InputException(missing);
                 var runner = new StudyRunner(folder, [trial], elsewhere, runs);
                 var run = StudyRun.Read((await runner.RunAsync((_, _) => { }, cancellation)).Single());
                 runs.Refresh(experiment.Name);
-                if ((measure ?? Measure.FirstInCommon([run])) is { } scored && Comparability.IsUntrained(scored, run))
+                if ((measure ?? Measure.FirstInCommon([run])) is { } scored && Comparability.IsUntrained(scored.Metric, run))
                     Warn(Search.Untrained);
                 JsonLines.Write(terminal, AnswerOf(run, runs.Count));
             }
@@ -104,8 +104,9 @@ internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, IRem
 
     private object AnswerOf(StudyRun run, int tried) => Search.ResultsOf([run], measure) switch
     {
+        ({ UsesBudget: false } scored, [null]) when !run.DivergesIn(scored) => new { Missed = true, Tried = tried },
         (_, [null]) => new { Diverged = true, Tried = tried },
-        (_, [var result]) when measure is not null => new JsonObject { [measure.Column] = result, ["tried"] = tried },
+        (_, [var result]) when measure is not null => new JsonObject { [measure.OutputName] = result, ["tried"] = tried },
         ({ IsShare: true }, [{ } accuracy]) => new { Accuracy = accuracy, Tried = tried },
         (_, var loss) => new { Loss = loss[0], Tried = tried },
     };

@@ -11,6 +11,9 @@ internal sealed record StudyRequest(string[] Paths, string[] Sets, string[] Tune
 {
     /// <summary>What the Python package adds, or null.</summary>
     public LauncherRequest? Launcher { get; init; }
+
+    /// <summary>The value of <c>--tune-seeds</c>.</summary>
+    public int TuningSeeds { get; init; } = 1;
 }
 
 /// <summary>What <c>starling run</c> does with <c>--seeds</c>: every file with every seed, then a table and a figure.</summary>
@@ -68,6 +71,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         Study Plan(PlannedArm[] arms, int? places)
         {
             var outputs = StudyPackage.Results.Append(StudyFile.Name).Append(StudyPackage.Name).Select(name => Path.Combine(folder, name));
+            if (arms.Any(arm => arm.Trials > 0))
+                outputs = outputs.Append(Path.Combine(folder, StudyCsv.TuningName));
             foreach (var (i, arm) in arms.Index())
                 InputGuard.For(request.Paths[i % request.Paths.Length], arm.Experiment).Check("--out", outputs);
             return new(folder, arms, request.Seeds, ServedBy(terminal, server, places), request.Measure)
@@ -90,7 +95,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         let differences = ArmDifferences.Find(setting.Key.Arms)
         from result in setting.Index()
         let differsIn = differences.Where(key => key.Values[result.Index] != key.Values[0]).Select(key => key.Name)
-        select With(result.Item.Arm.Setting, Json(result.Item.Arm, result.Item.Row, setting.Key, [.. differsIn]));
+        let line = With(result.Item.Arm.Setting, Json(result.Item.Arm, result.Item.Row, setting.Key, [.. differsIn]))
+        select AddRatio(line, result.Item.Row);
 
     private async Task<IStudyTable> RunAsync(
         Study study, StudyForecast forecast, bool showsProgress, bool isJson, CancellationToken cancellation)
@@ -173,6 +179,17 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         return line;
     }
 
+    private static JsonObject AddRatio(JsonObject line, ArmRow row)
+    {
+        if (!row.Measure.IsGeometric)
+            return line;
+        line["ratio"] = row.Ratio?.Mean;
+        line["ratio_low"] = row.Ratio?.Low;
+        line["ratio_high"] = row.Ratio?.High;
+        line["reached"] = row.Reached;
+        return line;
+    }
+
     private static object Json(StudyForecast forecast) => new
     {
         Event = "planned",
@@ -192,12 +209,12 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         Arm = row.Name,
         row.Seeds,
         row.Diverged,
-        Measure = comparison.Measure.Column,
+        Measure = comparison.Measure.OutputName,
         Result = row.Mean,
         Deviation = row.Results is null ? (double?)null : row.Deviation,
-        Difference = row.Difference?.Mean,
-        row.Difference?.Low,
-        row.Difference?.High,
+        Difference = row.LinearDifference?.Mean,
+        row.LinearDifference?.Low,
+        row.LinearDifference?.High,
         row.Verdict,
         comparison.Target,
         RoundsToTarget = double.IsFinite(row.RoundsToTarget) ? row.RoundsToTarget : (double?)null,

@@ -136,7 +136,8 @@ public sealed class MetricsCsv : IDisposable
             var text = line[range];
             if (cell < targets.Length && targets[cell] is >= 0 and var target && !text.IsEmpty)
             {
-                if (!double.TryParse(text, CultureInfo.InvariantCulture, out var number))
+                var number = double.PositiveInfinity;
+                if (!text.SequenceEqual(Infinite) && !double.TryParse(text, CultureInfo.InvariantCulture, out number))
                     return false;
                 numbers[target][row] = number;
             }

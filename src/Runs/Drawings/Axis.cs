@@ -45,6 +45,23 @@ internal sealed record Axis(double Start, double End, IReadOnlyList<Tick> Ticks,
         return new(min * size, max * size, [.. shown.Select(tick => new Tick(tick * size, NumberFormat.Tick(tick)))], caption, isLog);
     }
 
+    /// <summary>Chooses a logarithmic axis for positive values, however narrow their range is.</summary>
+    public static Axis FitLog(Quantity quantity, IEnumerable<double> values)
+    {
+        double[] all = [.. values.DefaultIfEmpty(1)];
+        var (size, unit) = NumberFormat.ScaleFor(quantity.Unit, all.Min());
+        var (min, max) = (all.Min() / size, all.Max() / size);
+        var ticks = (max / min) switch
+        {
+            < 3 => LinearTicks(min, max, integers: false),
+            < 300 => SubdivideDecades(min, max),
+            _ => LogTicks(min, max),
+        };
+        var caption = string.Join(", ", new[] { quantity.Label, unit, "log scale" }.Where(part => part != ""));
+        Tick[] labelled = [.. ticks.Select(tick => new Tick(tick * size, NumberFormat.Tick(tick)))];
+        return new(labelled[0].Value, labelled[^1].Value, labelled, caption, IsLog: true);
+    }
+
     /// <summary>Rounds a distance between ticks up to 1, 2 or 5 times a power of ten.</summary>
     public static double RoundStep(double distance)
     {
@@ -67,6 +84,14 @@ internal sealed record Axis(double Start, double End, IReadOnlyList<Tick> Ticks,
         var step = Math.Max(integers ? 1 : 0, RoundStep((max - min) / Intervals));
         var (first, last) = ((long)Math.Floor((min / step) + Tolerance), (long)Math.Ceiling((max / step) - Tolerance));
         return [.. Enumerable.Range(0, (int)(last - first) + 1).Select(i => (first + i) * step)];
+    }
+
+    private static double[] SubdivideDecades(double min, double max)
+    {
+        double[] ticks = [.. LogTicks(min / 2, max).SelectMany(power => new[] { power, 2 * power, 5 * power })];
+        var first = Array.FindLastIndex(ticks, tick => tick <= min * (1 + Tolerance));
+        var last = Array.FindIndex(ticks, tick => tick >= max * (1 - Tolerance));
+        return ticks[first..(last + 1)];
     }
 
     private static double[] LogTicks(double min, double max)

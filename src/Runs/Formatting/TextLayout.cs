@@ -3,6 +3,9 @@ namespace Starling.Runs.Formatting;
 /// <summary>Lays out plain text for a terminal.</summary>
 internal static class TextLayout
 {
+    /// <summary>Turns a name such as test_loss into "Test loss".</summary>
+    public static string CreateTitle(string name) => char.ToUpperInvariant(name[0]) + name[1..].Replace('_', ' ');
+
     /// <summary>Breaks a text at spaces. The first line is indented by <paramref name="first"/>, and the others by the indent.</summary>
     public static IEnumerable<string> Wrap(string text, int width, int first = 0, int indent = 0)
     {

@@ -23,6 +23,9 @@ internal sealed record ComparedArms(
     /// <summary>The metrics by which they can be compared.</summary>
     public IReadOnlyList<string> Measures { get; init; } = [];
 
+    /// <summary>The costs to the table's target by which they can also be compared, such as rounds_to:0.9.</summary>
+    public IReadOnlyList<string> Costs { get; init; } = [];
+
     /// <summary>The metric by which they were compared; empty if there are no arms.</summary>
     public string Measure { get; init; } = "";
 
@@ -68,10 +71,21 @@ internal sealed record ComparedArms(
         return (table is SweepTable sweep ? FromSweep(sweep) : FromArms((StudyTable)table)) with
         {
             Measure = table.Results[0].Row.Measure.Name,
+            Costs = [.. ListCosts(table.Results)],
             Leading = leading,
             Folded = [.. notes.Select(note => note.Text).Except(leading)],
             Others = StudyNote.DescribeOthers(notes),
         };
+    }
+
+    private static IEnumerable<string> ListCosts(IReadOnlyList<ArmResult> results)
+    {
+        var metric = results[0].Row.Measure.Metric;
+        if (results[0].Comparison.Target is not { } target || metric.TargetError(target) is not null)
+            return [];
+        return from cost in Enum.GetValues<Budget>()
+               where results.SelectMany(result => result.Arm.Runs).All(run => run.IsDiverged || run.Total(cost) is not null)
+               select new Goal(cost, metric, target).Name;
     }
 
     // The page has a table of the keys that differ. It does not show versions of input files, so those notes stay.
@@ -99,15 +113,23 @@ internal sealed record ComparedArms(
 
     private static ComparedArms FromArms(StudyTable table) => new(
         [.. table.Headings],
-        [.. table.Comparison.Rows.Zip(table.Comparison.Arms, (row, arm) => new ComparedArm(Arm.GroupOf(arm.Runs[0]),
-            table.ListShownCells(row), row.Verdict, row.Difference?.Mean, row.ShownInterval?.Low, row.ShownInterval?.High))],
+        [.. table.Results.Select(result => DescribeArm(table, result))],
         table.Notes, table.Caption + Shortened(table.Comparison));
+
+    private static ComparedArm DescribeArm(StudyTable table, ArmResult result)
+    {
+        var row = result.Row;
+        var arm = new ComparedArm(Arm.GroupOf(result.Arm.Runs[0]), table.ListShownCells(row), row.Verdict, null, null, null);
+        return row.Ratio is { } ratio
+            ? arm with { Ratio = new(ratio.Mean, row.DrawnInterval?.Low, row.DrawnInterval?.High) }
+            : arm with { Difference = row.Difference?.Mean, Low = row.ShownInterval?.Low, High = row.ShownInterval?.High };
+    }
 
     // The list above has results of whole runs, which look like a contradiction.
     private static string Shortened(ArmComparison comparison)
     {
         var longer = comparison.Arms.Where(arm => comparison.Spent(arm, Budget.Rounds) > comparison.Most).Select(arm => arm.Name).ToArray();
-        return comparison.Options.At == Budget.Rounds && longer.Length > 0
+        return comparison.Measure.UsesBudget && comparison.Options.At == Budget.Rounds && longer.Length > 0
             ? $" Later rounds of {string.Join(", ", longer)} are not included."
             : "";
     }
@@ -153,4 +175,8 @@ internal sealed record ShownSweep(IReadOnlyList<SweepBlock> Blocks, IReadOnlyLis
 /// <param name="Low">Lower end of the interval of the difference, or null.</param>
 /// <param name="High">Its upper end.</param>
 internal sealed record ComparedArm(
-    string Group, IReadOnlyList<string> Cells, string Verdict, double? Difference, double? Low, double? High);
+    string Group, IReadOnlyList<string> Cells, string Verdict, double? Difference, double? Low, double? High)
+{
+    /// <summary>Takes the place of the difference if the measure is geometric; otherwise null.</summary>
+    public Ratio? Ratio { get; init; }
+}

@@ -79,7 +79,7 @@ internal sealed class LocalStudies(string root)
             {
                 Arms = [.. study.Arms.Select(arm => arm.Name).Distinct()],
                 Varied = study.Varied ?? [],
-                Measure = measure is null ? null : new(measure.Name, measure.Column, measure.IsShare),
+                Measure = measure is null ? null : new(measure.Name, measure.Column, measure.Metric.IsShare),
                 Runs = isComplete ? [.. LocateRuns(study, directory).Select(run => IdentifyRun(root, run.Path))] : [],
             };
         }

@@ -24,7 +24,7 @@ function showVerdict() {
 }
 
 // The menus above the comparison, and the buttons that save its figure.
-function createControls(groups, { axes = [], measures = [], measure, sweep, figure }) {
+function createControls(groups, { axes = [], measures = [], costs = [], measure, sweep, figure }) {
   const study = findComparedStudy();
   const change = changes => {
     // Earlier choices that do not fit these runs are dropped.
@@ -40,7 +40,7 @@ function createControls(groups, { axes = [], measures = [], measure, sweep, figu
     return controls;
 
   controls.append(createBaselineMenu(groups, sweep, change));
-  const metrics = [...new Set([...measures, findCommonStudy(groups.flat())?.measure?.name, measure])].filter(Boolean);
+  const metrics = [...new Set([...measures, ...costs, findCommonStudy(groups.flat())?.measure?.name, measure])].filter(Boolean);
   if (metrics.length > 1)
     controls.append(menuOf("measure", "Metric", pairTexts(metrics), measure, name => change({ measure: name })));
   if (axes.length > 0 && groups.length > 1) {

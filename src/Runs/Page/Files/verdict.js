@@ -17,16 +17,24 @@ function intervalOf({ difference, low, high }, ends) {
   return drawing;
 }
 
+// Ratios are drawn on a logarithmic scale, on which 1 is no difference.
+function scaleInterval(arm) {
+  if (!arm.ratio)
+    return arm;
+  const [difference, low, high] = [arm.ratio.mean, arm.ratio.low, arm.ratio.high].map(value => value === null ? null : Math.log(value));
+  return { difference, low, high };
+}
+
 // marks: by group the mark of its curve, or undefined.
 function verdictOf({ headings, arms }, marks) {
-  const ends = arms.flatMap(({ difference, low, high }) => [difference, low, high]).filter(end => end !== null);
+  const ends = arms.map(scaleInterval).flatMap(({ difference, low, high }) => [difference, low, high]).filter(end => end !== null);
   // The verdict stands beside the name, and the difference is drawn behind its numbers.
   const order = headings.map((_, i) => i).filter(i => i !== VERDICT);
   const heads = ["experiment", "verdict", ...order.slice(1).map(i => headings[i])].toSpliced(4, 0, "interval");
   const made = table(heads, arms.map(arm => {
     const cells = order.map(i => element("td", arm.cells[i] || "–"));
     const verdict = element("td", (ARROWS[arm.verdict] ?? "") + (arm.cells[VERDICT] || "–"), { class: `verdict ${arm.verdict}` });
-    return [arm.cells[0], verdict, ...cells.slice(1).toSpliced(2, 0, element("td", "", {}, intervalOf(arm, ends)))];
+    return [arm.cells[0], verdict, ...cells.slice(1).toSpliced(2, 0, element("td", "", {}, intervalOf(scaleInterval(arm), ends)))];
   }));
   [...made.tBodies[0].rows].forEach((row, i) => {
     // The versions of an experiment share the group before the dot, and come in the same order.

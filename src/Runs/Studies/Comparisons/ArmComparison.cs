@@ -18,6 +18,7 @@ internal sealed class ArmComparison
     {
         (arms, options) = options.PrepareArms(arms);
         Options = options;
+        options.RejectUnusedOptions();
         var label = ExperimentLabels.ResolveLabel(options.Baseline ?? arms[0].Name, [.. arms.Select(arm => arm.Name)]);
         var baseline = arms.FirstOrDefault(arm => arm.Name == label)
             ?? throw new InputException(
@@ -28,12 +29,13 @@ internal sealed class ArmComparison
         Measure = options.AsFormat1 && runs.All(run => run.IsDiverged) ? Measure.All[0] : MeasureOf(runs, options);
         if (Measure.TargetError(options.Target) is { } error)
             throw new InputException($"--target: {error}");
+        BudgetChecks.RequireCost(Arms, Measure);
         _bySeed = runs.Where(run => !HasDiverged(run) && !options.AsFormat1).ToLookup(run => run.Seed);
         HasEarlyStops = options.Format > StudyFile.FormatWithoutObjectives && Arms.Append(cheapest).Any(arm => arm?.Runs[0].Stops == true);
         Cheapest = cheapest ?? CheapestAt(options.At);
         Most = HasEarlyStops ? FindCommonLimit(options.At, Cheapest) : Spent(Cheapest, options.At) ?? 0;
         CommonStop = RoundsRatio.FindCommonStop(Arms, Measure, options);
-        Target = options.Target ?? CommonStop ?? DefaultTarget();
+        Target = Measure.Goal?.Target ?? options.Target ?? CommonStop ?? DefaultTarget();
         var differences = Differences(options.At, Cheapest);
         Rows = [.. Arms.Select((arm, i) => RowOf(arm, i == 0 ? null : differences[i - 1]))];
         Rows = [.. Rows.Select(row => row.AddUntestedDifference(Rows[0]))];
@@ -91,7 +93,9 @@ internal sealed class ArmComparison
     /// <exception cref="InputException">A run lacks it.</exception>
     public static Measure MeasureOf(IReadOnlyList<StudyRun> runs, ComparisonOptions options)
     {
-        var errors = runs.Where(run => !run.IsDiverged).Select(run => options.Measure?.ErrorFor(run.Manifest.Name, run.Evaluated));
+        var errors = runs.Where(run => !run.IsDiverged)
+            .Where(run => options.Measure is not { IsFinalOnly: true } final || !run.Requests(final.Column))
+            .Select(run => options.Measure?.ErrorFor(run.Manifest.Name, run.Evaluated));
         return errors.OfType<string>().Distinct().ToArray() is [_, ..] missing ? throw new InputException(missing)
             : options.Measure ?? Measure.FirstInCommon(runs)
             ?? throw new InputException(
@@ -124,7 +128,7 @@ internal sealed class ArmComparison
         var compared = Enumerable.Range(1, Arms.Count - 1)
             .Where(i => isPaired && results[i] is not null && ObstacleOf(Arms[i], budget, whose) is null).ToArray();
         var found = PairedDifference.HolmTest(
-            [.. compared.Select(i => results[i]!.Zip(results[0]!, (arm, baseline) => arm - baseline).ToArray())], Arms.Count - 1, Level);
+            [.. compared.Select(i => Measure.Subtract(results[i]!, results[0]!))], Arms.Count - 1, Level);
         return [.. Enumerable.Range(1, Arms.Count - 1).Select(i => Array.IndexOf(compared, i) is >= 0 and var place ? found[place] : null)];
     }
 
@@ -159,7 +163,7 @@ internal sealed class ArmComparison
     {
         double?[] results =
             [.. RunsOf(arm).Select(run => HasDiverged(run) ? null : ScoreOf(run, Options.Result, budget, whose, measure)?.Value)];
-        return results.Contains(null) ? null : [.. results.OfType<double>()];
+        return results.All(result => result is { } value && (measure ?? Measure).IsOnScale(value)) ? [.. results.OfType<double>()] : null;
     }
 
     private double Limit(Budget budget, Arm whose, ulong seed)
@@ -191,10 +195,11 @@ internal sealed class ArmComparison
         if (arm == Arms[0] || Seeds.Count == 0 || Options.AsFormat1)
             return null;
         string[] tuned = [.. arm.Origin?.TunedKeys ?? [], .. Arms[0].Origin?.TunedKeys ?? []];
-        var found = RunsOf(arm).Zip(RunsOf(Arms[0]), (run, baseline) => Comparability.Between(Measure, run, baseline, tuned)
-            ?? Comparability.FindUnusedModel(Measure, Options, run, baseline) ?? ArmObjectives.FindObstacle(Measure, Options, run, baseline)
+        var metric = Measure.Metric;
+        var found = RunsOf(arm).Zip(RunsOf(Arms[0]), (run, baseline) => Comparability.Between(metric, run, baseline, tuned)
+            ?? Comparability.FindUnusedModel(metric, Options, run, baseline) ?? ArmObjectives.FindObstacle(metric, Options, run, baseline)
             ?? (Scored(run) is { } one && Scored(baseline) is { } other
-                ? Comparability.Between(one, other, Limit(budget, whose, run.Seed)) ?? SiteScores.FindObstacle(Measure, one, other)
+                ? Comparability.Between(one, other, Limit(budget, whose, run.Seed)) ?? SiteScores.FindObstacle(metric, one, other)
                 : null)).FirstOrDefault(obstacle => obstacle is not null);
         return SiteTraining.AddObstacle(found, RunsOf(arm), RunsOf(Arms[0]));
 
@@ -211,9 +216,9 @@ internal sealed class ArmComparison
     // The baseline's accuracy rounded down to a whole percentage, or its loss rounded up to two digits.
     private double? DefaultTarget()
     {
-        if (ResultsOf(Arms[0], Options.At, Cheapest) is not { } results)
+        if (Measure.IsFinalOnly || ResultsOf(Arms[0], Options.At, Cheapest) is not { } results)
             return null;
-        var mean = results.Average();
+        var mean = Measure.Average(results);
         if (Measure.IsShare)
             return Math.Floor((100 * mean) + 1e-9) / 100;
         var unit = mean > 0 ? PortableMath.Pow(10, Math.Floor(PortableMath.Log10(mean)) - 1) : 1;
@@ -225,13 +230,7 @@ internal sealed class ArmComparison
     private bool IsSame(StudyRun run, StudyRun baseline) => run.Manifest.Hashes.Final is { } hash && hash == baseline.Manifest.Hashes.Final
         && CommonCurve(run).SequenceEqual(CommonCurve(baseline));
 
-    // The evaluations that no other run with this seed skipped, and the last one.
-    private IEnumerable<Evaluation> CommonCurve(StudyRun run)
-    {
-        StudyRun[] others = [.. _bySeed[run.Seed].Where(other => !run.HasScheduleOf(other))];
-        return run.Curve(Measure, Budget.Rounds)
-            .Where(point => point.Round == run.Rounds || !others.Any(other => other.Skips(point, Measure, Budget.Rounds)));
-    }
+    private IEnumerable<Evaluation> CommonCurve(StudyRun run) => run.ListCommonEvaluations(Measure, _bySeed[run.Seed]);
 
     private double RoundsToTarget(StudyRun run) => FindTargetRound(CommonCurve(run));
 
@@ -256,6 +255,7 @@ internal sealed class ArmComparison
             IsSame = arm != Arms[0] && Seeds.Count > 0 && runs.Zip(RunsOf(Arms[0]), IsSame).All(isSame => isSame),
             Obstacle = ObstacleOf(arm, Options.At, Cheapest),
             Measure = Measure,
+            Unusable = UnusableRuns.Find(Measure, runs.Count(HasDiverged), [.. runs.Select(run => ScoreOf(run, Options.Result)?.Value)]),
             Reached = reached.Count(double.IsFinite),
             RoundsToTarget = median,
             ReachedEarlier = Training.Data.ColumnStatistics.ComputeMedian(reachedAlone) < median,

@@ -5,7 +5,9 @@ namespace Starling.Runs.Studies.Comparisons;
 /// <param name="Seeds">The number of its runs.</param>
 /// <param name="Diverged">How many of them diverged.</param>
 /// <param name="Results">The result of each run, by ascending seed; null if one is missing.</param>
-/// <param name="Difference">Its difference from the baseline; null for the baseline, or if an obstacle hides it.</param>
+/// <param name="Difference">
+/// Its difference from the baseline, in logarithms for a geometric measure; null for the baseline, or if an obstacle hides it.
+/// </param>
 internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Results, PairedDifference? Difference)
 {
     /// <summary>Whether the others are compared with it.</summary>
@@ -20,6 +22,18 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     /// <summary>The metric of its results.</summary>
     public required Measure Measure { get; init; }
 
+    /// <summary>The runs that leave it without a result, or null.</summary>
+    public UnusableRuns? Unusable { get; init; }
+
+    /// <summary>Its result relative to the baseline's; null unless the measure is geometric.</summary>
+    public Ratio? Ratio => Measure.IsGeometric && Difference is not null ? Ratio.FromLogarithms(Difference) : null;
+
+    /// <summary>The difference in the unit of the results; null if the measure is geometric.</summary>
+    public PairedDifference? LinearDifference => Measure.IsGeometric ? null : Difference;
+
+    /// <summary>The mean difference or ratio, for figures.</summary>
+    public double? DrawnDifference => Ratio?.Mean ?? Difference?.Mean;
+
     /// <summary>How many runs reached the target.</summary>
     public required int Reached { get; init; }
 
@@ -30,7 +44,7 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     public IReadOnlyList<double> RoundsBySeed { get; init; } = [];
 
     /// <summary>Its rounds relative to the baseline's, if all arms stop at one accuracy and both reached the target.</summary>
-    public RoundsRatio? RoundsRatio { get; init; }
+    public Ratio? RoundsRatio { get; init; }
 
     /// <summary>Median of the simulated or real seconds until the target. It is infinite for a miss, and without such times.</summary>
     public double SecondsToTarget { get; init; } = double.PositiveInfinity;
@@ -54,10 +68,10 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     public string BoundSign => ReachedEarlier && double.IsFinite(RoundsToTarget) ? "≤ " : "";
 
     /// <summary>Mean result over the seeds.</summary>
-    public double? Mean => Results?.Average();
+    public double? Mean => Results is null ? null : Measure.Average(Results);
 
     /// <summary>Standard deviation over the seeds.</summary>
-    public double Deviation => Results is null ? 0 : PairedDifference.DeviationOf(Results);
+    public double Deviation => Results is null ? 0 : Measure.ComputeDeviation(Results);
 
     /// <summary>baseline, incomparable, same, better, worse or open; empty for one seed, equal differences or a missing result.</summary>
     public string Verdict => IsBaseline ? "baseline" : Obstacle is not null ? "incomparable" : IsSame ? "same" : VerdictOn(Difference);
@@ -66,9 +80,10 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     public (double Low, double High)? ShownInterval =>
         Difference is { Low: { } low, High: { } high } && !HasTooFewSeeds(Difference) ? (low, high) : null;
 
-    /// <summary><see cref="ShownInterval"/> within the possible differences, for figures.</summary>
-    public (double Low, double High)? DrawnInterval =>
-        ShownInterval is var (low, high) ? (Measure.ClipDifference(low), Measure.ClipDifference(high)) : null;
+    /// <summary><see cref="ShownInterval"/> within the possible differences, or as ratios, for figures.</summary>
+    public (double Low, double High)? DrawnInterval => ShownInterval is var (low, high)
+        ? (Measure.FromScale(Measure.ClipDifference(low)), Measure.FromScale(Measure.ClipDifference(high)))
+        : null;
 
     /// <summary>The verdict as people read it.</summary>
     public string Wording => Obstacle?.Reason ?? (Verdict == "open" ? WordingOf(Difference) : Verdict);
@@ -78,7 +93,7 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     {
         if (Obstacle is not { ShowsDifference: true } || Results is null || baseline?.Results is not { } others)
             return this;
-        return this with { Difference = PairedDifference.SkipTest([.. Results.Zip(others, (own, other) => own - other)]) };
+        return this with { Difference = PairedDifference.SkipTest(Measure.Subtract(Results, others)) };
     }
 
     /// <summary>The verdict on another difference of this arm, as people read it.</summary>
@@ -91,8 +106,10 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     /// than twice the larger loss.
     /// </summary>
     public bool HasTooFewSeeds(PairedDifference? difference) => VerdictOn(difference) == "open"
-        && (Seeds == 2
-            || difference!.HalfWidth > (Measure.IsShare ? 0.5 : Math.Max(Math.Abs(Mean ?? 0), Math.Abs((Mean ?? 0) - difference.Mean))));
+        && (Seeds == 2 || (!Measure.IsGeometric && IsTooWide(difference!)));
+
+    private bool IsTooWide(PairedDifference difference) =>
+        difference.HalfWidth > (Measure.IsShare ? 0.5 : Math.Max(Math.Abs(Mean ?? 0), Math.Abs((Mean ?? 0) - difference.Mean)));
 
     private string VerdictOn(PairedDifference? difference) => difference switch
     {

@@ -80,6 +80,12 @@ internal static class Comparability
                 "they were evaluated at different points of training; use the same evaluation.every, and no evaluation.stop_at_accuracy")
             : null;
 
+    /// <summary>Returns an obstacle for separately scored costs if one run checked the target more often, or null.</summary>
+    public static Obstacle? FindOtherSchedule(Measure measure, StudyRun run, StudyRun baseline) =>
+        measure.Goal is not null && Configuration.Differ("evaluation.every", run.Keys, baseline.Keys)
+            ? new(DifferentRounds, "they checked the target in different rounds; use the same evaluation.every")
+            : null;
+
     /// <summary>Whether a measure scores a global model of which a part was never trained, because the clients keep it.</summary>
     public static bool IsUntrained(Measure measure, StudyRun run) =>
         measure != Measure.PersonalAccuracy && run.HasPersonalPart && (!run.IsScoredOnSiteModels || measure.IsOnTrainingData);

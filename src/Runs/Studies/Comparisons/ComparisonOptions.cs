@@ -41,6 +41,23 @@ internal sealed record ComparisonOptions
     public (IReadOnlyList<Arm> Arms, ComparisonOptions Options) PrepareArms(IReadOnlyList<Arm> arms)
     {
         var (renamed, baseline) = Labels?.Rename(arms, Baseline) ?? (arms, Baseline);
-        return (UndefinedAuc.RemoveSeeds(renamed, Measure), this with { Baseline = baseline, Labels = null });
+
+        // In an earlier study, a column of such a name is a plug-in's test metric.
+        var isOfPlugIn = Format <= StudyFile.FormatWithoutRatios && Measure is { IsOfObjective: true };
+        var measure = isOfPlugIn ? Measure! with { IsOfObjective = false } : Measure;
+        return (UndefinedAuc.RemoveSeeds(renamed, measure), this with { Baseline = baseline, Labels = null, Measure = measure });
+    }
+
+    /// <exception cref="InputException">An option would have no effect with the selected measure.</exception>
+    public void RejectUnusedOptions()
+    {
+        if (Measure is not { UsesBudget: false })
+            return;
+        (string Name, bool IsGiven)[] options = [("--at", At != default), ("--result", Result != default), ("--target", Target.HasValue)];
+        foreach (var (name, isGiven) in options)
+        {
+            if (isGiven)
+                throw new InputException($"{name}: this option does not apply to {Measure.Name}; remove it, or use another --measure.");
+        }
     }
 }

@@ -1,10 +1,7 @@
 namespace Starling.Runs.Studies.Comparisons;
 
 /// <summary>How many times the baseline's rounds an arm needs to reach the target.</summary>
-/// <param name="Mean">The geometric mean of the seeds' ratios, so that swapping the arms gives its inverse.</param>
-/// <param name="Low">The lower end of its t interval; null for one seed or equal ratios.</param>
-/// <param name="High">The upper end.</param>
-internal sealed record RoundsRatio(double Mean, double? Low, double? High)
+internal static class RoundsRatio
 {
     /// <summary>Returns the accuracy at which all arms stop, if there is one and it is the compared metric.</summary>
     public static double? FindCommonStop(IEnumerable<Arm> arms, Measure measure, ComparisonOptions options)
@@ -23,12 +20,9 @@ internal sealed record RoundsRatio(double Mean, double? Low, double? High)
         var logarithms = pairs.Select(pair => ListLogRatios(pair.Row, pair.Baseline)).ToArray();
         var family = pairs.Count(pair => pair.Baseline is not null);
         var tests = new Queue<PairedDifference>(PairedDifference.HolmTest([.. logarithms.OfType<double[]>()], family, level));
-        return [.. pairs.Select((pair, i) => pair.Row with { RoundsRatio = logarithms[i] is null ? null : Exponentiate(tests.Dequeue()) })];
+        var ratios = logarithms.Select(values => values is null ? null : Ratio.FromLogarithms(tests.Dequeue()));
+        return [.. pairs.Zip(ratios, (pair, ratio) => pair.Row with { RoundsRatio = ratio })];
     }
-
-    public override string ToString() => Low is null ? Format(Mean) : $"{Format(Mean)} ({Format(Low)} to {Format(High)})";
-
-    private static string Format(double? ratio) => NumberFormat.Number(ratio, 3);
 
     // Leaving out the seeds that missed the target would favour an unreliable arm.
     private static double[]? ListLogRatios(ArmRow row, ArmRow? baseline)
@@ -39,8 +33,4 @@ internal sealed record RoundsRatio(double Mean, double? Low, double? High)
             return null;
         return [.. row.RoundsBySeed.Zip(baseline.RoundsBySeed, (own, other) => PortableMath.Log(own / other))];
     }
-
-    private static RoundsRatio Exponentiate(PairedDifference test) => test is { Low: { } low, High: { } high }
-        ? new(PortableMath.Exp(test.Mean), PortableMath.Exp(low), PortableMath.Exp(high))
-        : new(PortableMath.Exp(test.Mean), null, null);
 }

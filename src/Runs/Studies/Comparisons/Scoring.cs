@@ -27,6 +27,10 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
     /// <param name="others">The runs that it is compared with. If they have no evaluated round in common, it uses all of its own.</param>
     public RunScore? Score(StudyRun run, params IEnumerable<StudyRun> others)
     {
+        if (Measure.Goal is { } goal)
+            return ScoreCost(goal, run, others);
+        if (Measure.IsFinalOnly)
+            return run.ValuesOf(Measure.Column) is [.., { } last] ? new(run, last, run.Rounds) { Rounds = [run.Rounds] } : null;
         Evaluation[] own = [.. Scored(run)];
         StudyRun[] sparser = [.. others.Where(other => !run.HasScheduleOf(other) && Scored(other).Any())];
         Evaluation[] common = [.. own.Where(point => !sparser.Any(other => other.Skips(point, Measure, Budget)))];
@@ -35,10 +39,11 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
             return null;
 
         points = Kind == RunResultKind.Last ? points[^1..] : points;
+        var values = Array.ConvertAll(points, point => point.Value);
         RunScore score = Kind switch
         {
-            RunResultKind.Quarter => new(run, points.Average(point => point.Value), points.Average(point => point.Spent)),
-            _ => new(run, Measure.Best(points.Select(point => point.Value)), points[^1].Spent),
+            RunResultKind.Quarter => new(run, Measure.Average(values), points.Average(point => point.Spent)),
+            _ => new(run, Measure.Best(values), points[^1].Spent),
         };
         return score with { Rounds = Array.ConvertAll(points, point => point.Round) };
     }
@@ -49,6 +54,18 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
         var quarters = run.Curve(Measure, Budget)
             .ToLookup(point => Math.Ceiling(4 * point.Spent / (Limit * (1 + Tolerance))), point => (double?)point.Value);
         return quarters[4].Average() - quarters[3].Average();
+    }
+
+    // Runs are meant to reach the target at different points, so all have the same position.
+    private static RunScore? ScoreCost(Goal goal, StudyRun run, IEnumerable<StudyRun> others)
+    {
+        foreach (var point in run.ListCommonEvaluations(goal.Metric, others))
+        {
+            if (goal.Metric.Reaches(point.Value, goal.Target) && run.Spent(goal.Cost)[point.Round - 1] is { } cost)
+                return new(run, cost, Position: 0) { Rounds = [point.Round] };
+        }
+
+        return null;
     }
 
     private IEnumerable<Evaluation> Scored(StudyRun run) => run.Curve(Measure, Budget).Where(point => point.Spent <= Limit * (1 + Tolerance)

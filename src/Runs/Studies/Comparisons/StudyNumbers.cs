@@ -13,6 +13,7 @@ internal sealed class StudyNumbers
     // An arm whose loss is this many times the best one does not decide how many decimals the others have.
     private const double Outlier = 10;
 
+    private readonly Measure _measure;
     private readonly double _unit;
     private readonly int _decimals;
 
@@ -22,9 +23,8 @@ internal sealed class StudyNumbers
     public StudyNumbers(ArmComparison comparison, IReadOnlyList<ArmRow>? rows = null)
     {
         (_unit, _decimals) = comparison.Measure.IsShare ? (100, 1) : (1, DecimalsOf(rows ?? comparison.Rows));
-        Target = comparison.Target is not { } target ? "target"
-            : comparison.Measure.IsShare ? NumberFormat.Level(target)
-            : NumberFormat.Number(target, 12);
+        _measure = comparison.Measure;
+        Target = comparison.Target is { } target ? _measure.Metric.FormatTarget(target) : "target";
     }
 
     /// <summary>The result to which rounds are counted.</summary>
@@ -35,13 +35,35 @@ internal sealed class StudyNumbers
         Format(_unit * value, _decimals, isTiny: _unit == 1 && Math.Round(value, _decimals) == 0).Replace('-', '−');
 
     /// <summary>The mean of some results, and their standard deviation if there are several.</summary>
-    public string Summary(double[] results) =>
-        Text(results.Average()) + (results.Length == 1 ? "" : $" ± {Text(PairedDifference.DeviationOf(results))}");
+    public string Summary(double[] results)
+    {
+        if (_measure.IsGeometric)
+            return SummariseGeometric(_measure, results);
+        return Text(results.Average()) + (results.Length == 1 ? "" : $" ± {Text(PairedDifference.DeviationOf(results))}");
+    }
 
-    /// <summary>A difference, with its interval if it has one and that is wanted.</summary>
-    public string Signed(PairedDifference difference, bool withInterval) => withInterval && difference is { Low: { } low, High: { } high }
-        ? $"{Signed(difference.Mean)} ({Signed(low)} to {Signed(high)})"
-        : Signed(difference.Mean);
+    /// <summary>Returns the geometric mean with its unit, and the geometric standard deviation, as in "2.6 kB ×/÷ 1.21".</summary>
+    public static string SummariseGeometric(Measure measure, double[] results)
+    {
+        var mean = measure.Average(results);
+        var text = measure.Unit switch
+        {
+            Unit.Bytes => NumberFormat.Bytes(mean),
+            Unit.Seconds when mean < 1 => $"{NumberFormat.Number(mean, 3)} s",
+            Unit.Seconds => NumberFormat.Duration(mean, 3),
+            Unit.Count when mean >= 1000 => NumberFormat.Count(Math.Round(mean)),
+            _ => NumberFormat.Number(mean, 3),
+        };
+        return results.Length == 1 ? text : $"{text} ×/÷ {NumberFormat.Fixed(measure.ComputeDeviation(results), 2)}";
+    }
+
+    /// <summary>A difference or a ratio, with its interval if it has one and that is wanted.</summary>
+    public string Signed(PairedDifference difference, bool withInterval)
+    {
+        Func<double, string> format = _measure.IsGeometric ? FormatRatio : Signed;
+        var mean = (_measure.IsGeometric ? "×" : "") + format(difference.Mean);
+        return withInterval && difference is { Low: { } low, High: { } high } ? $"{mean} ({format(low)} to {format(high)})" : mean;
+    }
 
     /// <summary>A difference with its sign. One that is not 0 is never shown as 0.</summary>
     public string Signed(double value)
@@ -52,6 +74,16 @@ internal sealed class StudyNumbers
         while (size != 0 && decimals < MostDecimals + 2 && Math.Round(size, decimals) == 0)
             decimals++;
         return (value < 0 ? "−" : value > 0 ? "+" : "") + Format(size, decimals, isTiny: Math.Round(size, decimals) == 0);
+    }
+
+    // An interval that excludes 1 must not seem to end there.
+    private static string FormatRatio(double logarithm)
+    {
+        var ratio = Math.Abs(logarithm) < 1e-12 ? 1 : Ratio.Exponentiate(logarithm);
+        var digits = ratio < 1 ? 2 : 3;
+        while (digits <= MostDecimals && NumberFormat.Number(ratio, digits) == "1")
+            digits++;
+        return NumberFormat.Number(ratio, digits);
     }
 
     private static string Format(double value, int decimals, bool isTiny) =>

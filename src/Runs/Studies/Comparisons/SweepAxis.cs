@@ -25,7 +25,7 @@ internal sealed record SweepAxis(Axis Axis, bool IsOrdered)
     {
         var key = settings[0].Values.Keys.First();
         var labels = ListLabels(sweep, settings);
-        var numbers = Array.ConvertAll(labels, Setting.NumberOf);
+        var numbers = Array.ConvertAll(labels, ValuesWithUnits.ParseSize);
         var everywhere = sweep.Blocks.Select(block => FindPositions(sweep, block.Settings)).ToArray();
         if (FindPositions(sweep, settings) is { } against && everywhere.All(one => one?.Name == against.Name))
         {
@@ -38,7 +38,7 @@ internal sealed record SweepAxis(Axis Axis, bool IsOrdered)
         var last = RecordedIn(sweep, settings).LastOrDefault(one => one.Texts.Distinct().Count() > 1);
         var texts = last is null ? labels : labels.Zip(last.Texts, Bracketed);
         var title = last is null ? key : $"{key} ({last.Title})";
-        double?[] all = [.. sweep.Settings.Select(setting => setting.Labels[0]).Distinct().Select(Setting.NumberOf)];
+        var all = Array.ConvertAll(ListValues(sweep, sweep.Settings.DistinctBy(setting => setting.Labels[0])), ValuesWithUnits.ParseSize);
         return all.Length > 1 && !all.Contains(null) && all.Distinct().Count() == all.Length
             ? Place(numbers, all, texts, title, isEven)
             : new(new(-0.5, settings.Length - 0.5, [.. texts.Select((text, i) => new Tick(i, text))], title), IsOrdered: false);
@@ -75,10 +75,16 @@ internal sealed record SweepAxis(Axis Axis, bool IsOrdered)
                 && one.Values.All(gap => gap > 0) && one.Texts.Distinct().Count() == settings.Length);
     }
 
+    private static string[] ListValues(SweepComparison sweep, IEnumerable<Setting> settings)
+    {
+        var reduced = ValuesWithUnits.ReduceMappings(sweep.Settings.Select(setting => setting.Labels[0]));
+        return [.. settings.Select(setting => reduced?[setting.Labels[0]] ?? setting.Labels[0])];
+    }
+
     // Files are shown without the directory that they share, and without extensions unless those tell them apart.
     private static string[] ListLabels(SweepComparison sweep, Setting[] settings)
     {
-        var labels = Array.ConvertAll(settings, setting => setting.Labels[0]);
+        var labels = ListValues(sweep, settings);
         if (!settings[0].Values.Keys.First().EndsWith("path", StringComparison.Ordinal))
             return labels;
         var shared = sweep.Settings.Min(setting => setting.Labels[0].AsSpan().CommonPrefixLength(labels[0]));

@@ -31,7 +31,8 @@ internal sealed class SweepComparison
         _baselineSetting = names.Length > 1 ? null : Settings.First(setting => NameOf(setting) == Baseline);
         Arm[] paired = [.. arms.Select(arm => arm with { Runs = [.. arm.Runs.Where(run => seeds.Contains(run.Seed))] })];
         Measure = ArmComparison.MeasureOf([.. paired.SelectMany(arm => arm.Runs)], options);
-        options = options with { Baseline = null, Measure = Measure, IsDefaultMeasure = options.Measure is null };
+        options = options with { Baseline = null, Measure = Measure, IsDefaultMeasure = !options.HasSelectedMeasure };
+        BudgetChecks.RequireCost(paired, Measure);
         Comparisons = WithinSettings(paired, options);
         _results = Comparisons.SelectMany(comparison => comparison.Results).ToDictionary(result => (result.Arm.Name, result.Arm.Setting));
         HasCommonStop = RoundsRatio.FindCommonStop(arms, Measure, options) is not null;
@@ -83,8 +84,18 @@ internal sealed class SweepComparison
     public string OtherAccuracyTitle => Measure == Measure.NodeAccuracy ? "averaged model" : Measure.NodeAccuracy.Title;
 
     /// <summary>Whether the table and the figure show the simulated or real time, because it differs between arms or settings.</summary>
-    public bool ShowsTime => Comparisons[0].Options.Format > StudyFile.FormatWithoutSweepTimes
+    public bool ShowsTime => Measure.Goal is null && Comparisons[0].Options.Format > StudyFile.FormatWithoutSweepTimes
         && Results.Select(result => result.Row.Seconds).OfType<double>().Distinct().Count() > 1;
+
+    /// <summary>The comparisons of the settings in which not every run diverged.</summary>
+    public ArmComparison[] Scored => [.. Comparisons.Where(comparison => comparison.Rows.Any(row => row.Diverged < row.Seeds))];
+
+    /// <summary>Whether the settings are scored within different numbers of rounds, although that is not a varied key.</summary>
+    public bool HasUnequalRounds => Measure.UsesBudget && Comparisons[0].Options.At == Budget.Rounds
+        && !Settings[0].Values.ContainsKey("rounds") && Scored.DistinctBy(comparison => comparison.Most).Count() > 1;
+
+    /// <summary>The smallest and the largest budget, such as "3 to 43".</summary>
+    public string BudgetRange => $"{NumberFormat.Count(Scored.Min(one => one.Most))} to {NumberFormat.Count(Scored.Max(one => one.Most))}";
 
     public bool HasRealTime => Comparisons.Any(comparison => comparison.HasRealTime);
 
@@ -114,6 +125,17 @@ internal sealed class SweepComparison
     /// <summary>Whether the first varied key does not apply to an arm, so that the figure shows it as a horizontal line.</summary>
     public bool IsConstant(string name) =>
         Results.First(result => result.Arm.Name == name).Arm.UnusedKeys.Contains(Settings[0].Values.Keys.First());
+
+    /// <summary>Returns what the figure shows. Arms that stop at one accuracy differ in their rounds, not in that accuracy.</summary>
+    public SweepComparison SelectDrawn()
+    {
+        var first = Comparisons[0];
+        if (!HasCommonStop || first.Options.At != Budget.Rounds || Results.All(result => result.Row.Reached < Seeds))
+            return this;
+        var rounds = new Goal(Budget.Rounds, Measure, first.Target!.Value).ToMeasure();
+        var options = first.Options with { Measure = rounds, Baseline = Baseline, Result = default, Target = null };
+        return new([.. Results.Select(result => result.Arm)], options) { Against = Against };
+    }
 
     private static string NameOf(Setting setting) => string.Join(", ", setting.Labels);
 
@@ -147,7 +169,7 @@ internal sealed class SweepComparison
         var pairs = (from result in results.Index()
                      let baseline = BaselineOf(result.Item)?.Row.Results
                      where baseline is not null && result.Item.Row is { Results: not null, Obstacle: null }
-                     select (result.Index, Differences: result.Item.Row.Results!.Zip(baseline, (a, b) => a - b).ToArray())).ToArray();
+                     select (result.Index, Differences: Measure.Subtract(result.Item.Row.Results!, baseline))).ToArray();
         var tests = PairedDifference.HolmTest(Array.ConvertAll(pairs, pair => pair.Differences), Family, Level);
         foreach (var ((i, _), difference) in pairs.Zip(tests))
             results[i] = results[i] with { Row = results[i].Row with { Difference = difference } };
@@ -166,9 +188,10 @@ internal sealed class SweepComparison
     private Obstacle? ObstacleBetween(ArmResult result, ArmResult baseline)
     {
         var (tuned, kind) = (result.Arm.Origin?.TunedKeys ?? [], result.Comparison.Options.Result);
-        var found = result.Arm.Runs.Zip(baseline.Arm.Runs, (run, other) => Comparability.Between(Measure, run, other, tuned)
-            ?? Comparability.FindUnusedModel(Measure, result.Comparison.Options, run, other)
-            ?? ArmObjectives.FindObstacle(Measure, result.Comparison.Options, run, other)
+        var found = result.Arm.Runs.Zip(baseline.Arm.Runs, (run, other) => Comparability.Between(Measure.Metric, run, other, tuned)
+            ?? Comparability.FindUnusedModel(Measure.Metric, result.Comparison.Options, run, other)
+            ?? ArmObjectives.FindObstacle(Measure.Metric, result.Comparison.Options, run, other)
+            ?? Comparability.FindOtherSchedule(Measure, run, other)
             ?? (result.Comparison.ScoreOf(run, kind) is { } one && baseline.Comparison.ScoreOf(other, kind) is { } two
                 ? Comparability.Between(one, two, budget: 0)
                 : null)).FirstOrDefault(obstacle => obstacle is not null);

@@ -10,8 +10,7 @@ internal static class UndefinedAuc
     {
         if (measure?.Column != Column || run.IsDiverged)
             return false;
-        var requested = Configuration.ValueOf("evaluation.metrics", run.Keys).Split('[', ']', ',', ' ');
-        return requested.Contains(Column) && HasOnlyZeros(run) && run.ValuesOf(Column) is [.., null];
+        return run.Requests(Column) && HasOnlyZeros(run) && run.ValuesOf(Column) is [.., null];
     }
 
     /// <summary>Returns the seeds with which a measure is undefined in some arm, in ascending order.</summary>

@@ -56,7 +56,8 @@ internal sealed class Study
             .. from arm in _executed
                where arm.Distinct.Count > 1
                from one in arm.Distinct
-               let trial = Search.Trial(one.Experiment, _file.Seeds[0])
+               from index in Enumerable.Range(0, arm.TuningSeeds)
+               let trial = Search.Trial(one.Experiment, _file.Seeds[0] + (ulong)index, measure)
                select new PlannedRun(arm.Name, trial) { Setting = arm.OwnSetting, Tried = new(one.Values) },
         ];
         _runner = RunnerOf([.. _executed.Select(arm => arm.Experiment)]);
@@ -212,6 +213,7 @@ internal sealed class Study
             HasProjectPaths = _executed.Any(StudyRules.HasProjectPath),
             Baseline = _arms[0].Name,
             Measure = _measure?.Name,
+            TuningSeeds = _arms[0].TuningSeeds > 1 ? _arms[0].TuningSeeds : null,
             Varied = isSweep ? [.. _arms[0].Setting.Values.Keys] : null,
             Seeds = [.. Enumerable.Range(0, seeds).Select(i => _arms[0].Experiment.Seed + (ulong)i)],
             Looks = former?.Looks ?? [],
@@ -266,12 +268,18 @@ internal sealed class Study
         var folders = await _runner.RunAsync((run, isReused) => ended(CountStep(run, isTrial: true, isReused)), cancellation);
         _before = (_runner.Rounds, _runner.RoundsRun);
         var runs = new Queue<StudyRun>(folders.Select(StudyRun.Read));
-        return
-        [
-            .. _executed.Select(arm => arm.Distinct.Count == 1
-                ? (arm.Candidates[0], (TuningResult?)null)
-                : Search.Choose(arm, [.. arm.Distinct.Select(_ => runs.Dequeue())], _measure)),
-        ];
+        return [.. _executed.Select(arm => ChooseCandidate(arm, [.. Enumerable.Range(0, arm.Trials).Select(_ => runs.Dequeue())]))];
+    }
+
+    private (Candidate Best, TuningResult? Tuning) ChooseCandidate(PlannedArm arm, StudyRun[] trials)
+    {
+        if (trials.Length == 0)
+            return (arm.Candidates[0], null);
+        var (best, tuning) = Search.Choose(arm, trials, _measure);
+        if (_file.Format <= StudyFile.FormatWithoutRatios)
+            return (best, tuning);
+        var trial = Search.Trial(best.Experiment, _file.Seeds[0], _measure);
+        return (best, tuning with { TieMargin = TuningTies.FindMargin(trial, _measure ?? Measure.FirstInCommon(trials), arm.TuningSeeds) });
     }
 
     private static string Count(int number, string what) => $"{number} {what}{(number == 1 ? "" : "s")}";

@@ -40,6 +40,8 @@ internal sealed class StudyDirectory(string folder, StudySupplement? supplement)
         if (PackedAt <= _packedBefore || stored?.ToJson() != file.ToJson())
         {
             StudyResults.Write(table, folder);
+            if (file.Arms.Any(arm => arm.Search is not null))
+                AtomicFile.Write(Path.Combine(folder, StudyCsv.TuningName), new StudyCsv(table.Results).ListCandidates());
             file.Write(folder);
             StudyPackage.Write(folder, file, supplement);
         }

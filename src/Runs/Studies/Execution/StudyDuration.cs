@@ -28,7 +28,7 @@ internal sealed record StudyDuration(int Threads, IReadOnlyList<ArmDuration> Arm
         // Any candidate may be chosen, so the arm's runs take the mean time of its tuning runs.
         ArmDuration MeasureArm(PlannedArm arm)
         {
-            var runs = seeds + (arm.Distinct.Count > 1 ? arm.Distinct.Count : 0);
+            var runs = seeds + arm.Trials;
             var seconds = arm.Distinct.Select(candidate => candidate.Experiment).DistinctBy(DescribeWork).Average(MeasureRun);
             return new(arm.OwnSetting.Qualify(arm.Name), runs, runs * seconds);
         }

@@ -19,7 +19,10 @@ internal static class StudyRules
 
         // External clients name their metrics only when they report them.
         .. arms.Where(arm => arm.Experiment.Data.ExternalClients == 0)
-            .Select(arm => measure?.ErrorFor(arm.File, [.. Measure.ColumnsOf(ExperimentSetup.Load(arm.Experiment))])).OfType<string>(),
+            .Select(arm => measure?.FindError(arm.File, ExperimentSetup.Load(arm.Experiment))).OfType<string>(),
+        .. arms.All(arm => arm is { TuningSeeds: > 1, Trials: 0 })
+            ? ["--tune-seeds: no arm has values to choose from; add --tune KEY=A,B, or remove the option."]
+            : (string[])[],
     ];
 
     /// <summary>What will limit the conclusions of a study that can run.</summary>
@@ -71,7 +74,15 @@ internal static class StudyRules
     {
         if (former.Baseline != study.Baseline)
             yield return $"the baseline of this study is {former.Baseline}, not {study.Baseline}; list {former.Baseline} first";
-        if (former.Measure != study.Measure)
+        if (study.TuningSeeds is not null && former.Format <= StudyFile.FormatWithoutRatios)
+            yield return "an earlier version started this study with one tuning seed; remove --tune-seeds";
+        var hasTable = former.Arms.Any(arm => arm.Runs.Count > 0);
+        if (hasTable && (study.TuningSeeds ?? 1) < former.TuningSeeds)
+            yield return $"tuning seeds cannot be removed; use --tune-seeds {former.TuningSeeds}";
+
+        // If every tuning run has missed the target, the user needs another one.
+        var mayChangeTarget = !hasTable && former.WithMeasure(new()).Measure?.Goal is not null;
+        if (former.Measure != study.Measure && !mayChangeTarget)
         {
             yield return $"this study measures {former.Measure ?? "the default metric"}; to see another metric, use "
                 + "`starling compare` with --measure";

@@ -19,7 +19,7 @@ internal sealed class StudySurvey
         var openTrials = new List<RunNeed[]>();
         foreach (var (arm, former) in arms)
         {
-            RunNeed[] own = arm.Distinct.Count > 1 ? [.. arm.Distinct.Select(_ => remaining.Dequeue())] : [];
+            RunNeed[] own = [.. Enumerable.Range(0, arm.Trials).Select(_ => remaining.Dequeue())];
             openTrials.Add(Array.FindAll(own, trial => trial.Kept is null));
             _choices.Add(PredictChoice(arm, own, former, measure).Experiment);
         }

@@ -13,7 +13,7 @@ internal sealed class SweepFigure(SweepComparison sweep)
     public Drawing Draw()
     {
         var (shapes, top) = DrawLegend();
-        var title = RunCharts.TitleOf(sweep.Measure.Column);
+        var title = sweep.Measure.Heading;
         var (width, isEven) = ChooseLayout();
         Panel[][] rows = [.. ListPanels(title).Chunk(width == FullWidth ? 1 : 2)];
         foreach (var (block, settings) in sweep.Blocks)
@@ -39,20 +39,23 @@ internal sealed class SweepFigure(SweepComparison sweep)
 
     private IEnumerable<Panel> ListPanels(string title)
     {
-        var unit = sweep.Measure.IsShare ? Unit.Share : Unit.Number;
-        var heading = sweep.Seeds == 1 ? "One seed" : $"Mean of {sweep.Seeds} seeds, pointwise 95 % interval";
-        yield return new(heading, Axis.Fit(new(title, unit), EndsOf(Mean).Concat(EndsOf(OtherAccuracy))), Mean) { Dotted = OtherAccuracy };
+        var measure = sweep.Measure;
+        var means = StudyFigure.FitAxis(measure, new(title, measure.Unit), EndsOf(Mean).Concat(EndsOf(OtherAccuracy)));
+        yield return new(DescribeMeans(), EndsOf(Mean).Any() ? means : means with { Ticks = [] }, Mean) { Dotted = OtherAccuracy };
         if (EndsOf(Difference).Any())
         {
-            var axis = Axis.Fit(new("", unit), EndsOf(Difference).Append(0));
-            var caption = sweep.Measure.IsShare ? "Percentage points" : title;
-            yield return new(DifferenceHeading(), axis with { Caption = caption }, Difference) { IsDifference = true };
+            var axis = StudyFigure.FitDifferences(measure, EndsOf(Difference));
+            if (!measure.IsGeometric)
+                axis = axis with { Caption = measure.IsShare ? "Percentage points" : title };
+            yield return new(DifferenceHeading(), axis, Difference) { IsDifference = true };
         }
 
         if (sweep.ShowsTime)
         {
             var time = new Quantity(sweep.HasRealTime ? "Real time" : "Simulated time", Unit.Seconds);
-            yield return new("Mean duration of a run", Axis.Fit(time, EndsOf(Duration)), Duration);
+            double[] seconds = [.. EndsOf(Duration)];
+            var isLog = seconds.Min() > 0 && seconds.Max() >= 100 * seconds.Min();
+            yield return new("Mean duration of a run", isLog ? Axis.FitLog(time, seconds) : Axis.Fit(time, seconds), Duration);
         }
     }
 
@@ -74,7 +77,7 @@ internal sealed class SweepFigure(SweepComparison sweep)
             shapes.AddRange([.. plot.DrawYAxis(), .. (plot with { X = unlabelled }).DrawXAxis()]);
             bottom = TickLabels.Draw(shapes, plot);
             if (panel.IsDifference)
-                shapes.Add(DrawLevel(plot, 0, new(Palette.Faint, 1)));
+                shapes.Add(DrawLevel(plot, sweep.Measure.FromScale(0), new(Palette.Faint, 1)));
             if (panel.Dotted is { } dotted)
                 DrawArms(shapes, plot, x.IsOrdered, settings, dotted, isDotted: true);
             DrawArms(shapes, plot, x.IsOrdered, settings, panel.Estimate);
@@ -84,11 +87,11 @@ internal sealed class SweepFigure(SweepComparison sweep)
     }
 
     private static Estimate? Mean(ArmResult result) => result.Row.Results is { } results
-        ? new(results.Average(), StudyFigure.ComputeInterval(result.Row.Measure, results))
+        ? new(result.Row.Measure.Average(results), StudyFigure.ComputeInterval(result.Row.Measure, results))
         : null;
 
     private static Estimate? Difference(ArmResult result) => result.Row is { Obstacle: null, Difference: { } difference } row
-        ? new(difference.Mean, row.DrawnInterval, row.HasTooFewSeeds(difference))
+        ? new(row.Measure.FromScale(difference.Mean), row.DrawnInterval, row.HasTooFewSeeds(difference))
         : null;
 
     private static Estimate? OtherAccuracy(ArmResult result) =>
@@ -99,11 +102,18 @@ internal sealed class SweepFigure(SweepComparison sweep)
     private IEnumerable<double> EndsOf(Func<ArmResult, Estimate?> estimate) =>
         sweep.Results.Select(estimate).OfType<Estimate>().SelectMany(one => new[] { one.Low, one.High });
 
+    private string DescribeMeans()
+    {
+        var mean = sweep.Measure.IsGeometric ? "Geometric mean" : "Mean";
+        var heading = sweep.Seeds == 1 ? "One seed" : $"{mean} of {sweep.Seeds} seeds, pointwise 95 % interval";
+        return sweep.HasUnequalRounds ? $"{heading}\nUnequal budgets: {sweep.BudgetRange} rounds" : heading;
+    }
+
     private string DifferenceHeading()
     {
         var interval = sweep.Results.All(result => result.Row.ShownInterval is null) ? ""
             : $", {(sweep.Family > 1 ? "Holm-adjusted " : "")}{NumberFormat.Level(1 - sweep.Level)} interval";
-        return $"Difference vs {sweep.BaselineTitle}{interval}";
+        return $"{(sweep.Measure.IsGeometric ? "Ratio to" : "Difference vs")} {sweep.BaselineTitle}{interval}";
     }
 
     private (List<Shape> Shapes, double Bottom) DrawLegend()
@@ -113,8 +123,8 @@ internal sealed class SweepFigure(SweepComparison sweep)
             entries = entries.Append((sweep.OtherAccuracyTitle, Dotted(Palette.Faint), null));
         if (sweep.Results.Any(result => result.Row.HasTooFewSeeds(result.Row.Difference)))
             entries = entries.Append(("too few seeds for an interval", TooFewSeeds(Palette.Faint), null));
-        if (sweep.Results.Any(result => result.Row.Diverged > 0))
-            entries = entries.Append(("× diverged", new(Palette.Background, 1), null));
+        if (sweep.Results.Select(result => result.Row.Unusable?.Cause).OfType<string>().Distinct().ToArray() is [_, ..] causes)
+            entries = entries.Append(($"× {string.Join(" or ", causes)}", new(Palette.Background, 1), null));
         var (shapes, x, y) = (new List<Shape>(), Left, 7.0);
         foreach (var (name, pen, arm) in entries)
         {
@@ -167,7 +177,7 @@ internal sealed class SweepFigure(SweepComparison sweep)
                     shapes.Add(new Line(pen, new(x - 6, at.Y), new(x + 6, at.Y)));
                 else if (point is { } centre && !isDotted)
                     shapes.AddRange([.. ErrorBar(plot, x, found!, new(pen.Colour, 0.8)), Marker(arm, centre)]);
-                else if (result?.Row.Diverged > 0 && !isDotted)
+                else if (result?.Row.Unusable is not null && !isDotted)
                     shapes.Add(new Label(x, plot.Frame.Bottom - 2, "×", Anchor.Middle, pen.Colour));
                 previous = point;
             }

@@ -20,6 +20,8 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
 
     private Arm Baseline => comparison.Arms[0];
 
+    private Measure Metric => comparison.Measure.Metric;
+
     /// <summary>All lines.</summary>
     public IEnumerable<StudyNote> All() =>
     [
@@ -27,7 +29,9 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         .. FindingNotes.Collect([comparison]),
         .. StudyNote.RankAll(NoteRank.Result, [.. _verdicts.DescribeRatios(), .. OtherAccuracies()]),
         .. Warnings(),
-        .. EqualBudgets(),
+        .. StudyNote.RankAll(NoteRank.Provisional, _verdicts.DescribeLateGains()),
+        .. StudyNote.RankAll(NoteRank.Detail, DescribeMethod()),
+        .. comparison.Measure.UsesBudget ? EqualBudgets() : [],
         .. StudyNote.RankAll(NoteRank.Provisional, Advice()),
     ];
 
@@ -38,7 +42,6 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         .. DescribeOtherData(),
         .. StudyNote.RankAll(NoteRank.Warning, SiteTraining.DescribeMissedUpdates(comparison)),
         .. _verdicts.Collect(),
-        .. StudyNote.RankAll(NoteRank.Detail, DescribeMethod()),
     ];
 
     /// <summary>The sentence of a caption that says what the intervals and verdicts of some comparisons guarantee.</summary>
@@ -52,8 +55,20 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
 
     /// <summary>The start of the caption: the metric, and how a run is scored.</summary>
     /// <param name="budget">Names the budget; null gives its size.</param>
-    public string Scored(string? budget = null) =>
-        $"{RunCharts.TitleOf(comparison.Measure.Column)}{(comparison.Measure.IsShare ? " in %" : "")}: {What()} {budget ?? Most()}";
+    public string Scored(string? budget = null)
+    {
+        var heading = comparison.Measure.Heading;
+        if (comparison.Measure.Goal is { } goal)
+            return $"{heading}: the cost until the first evaluation with {goal.TargetTitle} or better";
+        if (Metric.IsFinalOnly)
+            return $"{heading} after each run's last round";
+        return $"{heading}{(Metric.IsShare ? " in %" : "")}: {What()} {budget ?? Most()}";
+    }
+
+    /// <summary>The part of a caption that says how the seeds are summarised.</summary>
+    public static string DescribeSpread(Measure measure, int seeds) => measure.IsGeometric
+        ? $"with the geometric mean ×/÷ standard deviation of {seeds} seeds"
+        : $"± standard deviation over {seeds} seeds";
 
     /// <summary>What the numbers of the table are.</summary>
     public string Caption()
@@ -64,17 +79,21 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         var first = Scored();
         if (seeds == 1)
             return first + SingleSeed;
+        var compared = comparison.Measure.IsGeometric ? "Ratios" : "Differences";
         var paired = comparison.Arms.Count == 1
             ? ""
-            : $" Differences are paired by seed. {DescribeConfidence(comparison.Arms.Count - 1, comparison.Level)}";
-        var target = comparison.Target is null ? "" : $" \"to {numbers.Target}\": median rounds to reach it.";
-        return $"{first}, ± standard deviation over {seeds} seeds.{paired}{target}";
+            : $" {compared} are paired by seed. {DescribeConfidence(comparison.Arms.Count - 1, comparison.Level)}";
+        var target = comparison is { Target: null } or { Measure.Goal: not null }
+            ? ""
+            : $" \"to {numbers.Target}\": median rounds to reach it.";
+        return $"{first}, {DescribeSpread(comparison.Measure, seeds)}.{paired}{target}";
     }
 
     private string What() => comparison.Options.Result switch
     {
         RunResultKind.Last => "last evaluation within",
         RunResultKind.Best => "best evaluation within",
+        _ when Metric.IsGeometric => "geometric mean of the last quarter of",
         _ => "mean of the last quarter of",
     };
 
@@ -145,7 +164,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
     {
         if (comparison.Arms.Where(arm => arm.Runs[0].IsScoredOnSiteModels).ToArray() is [_, ..] own)
         {
-            var caveat = comparison.Measure.Column == "auc" ? " An AUC across models also rewards knowing the site; compare by site." : "";
+            var caveat = Metric.Column == "auc" ? " An AUC across models also rewards knowing the site; compare by site." : "";
             yield return $"For {Names(own)}, each site's test samples are scored with that site's own model.{caveat}";
         }
 
@@ -153,17 +172,17 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         if (untrained.Length > 0)
         {
             var tuning = untrained.Any(arm => arm.Origin?.TunedKeys.Count > 0) ? ", and neither are the results of its tuning" : "";
-            yield return $"The result of {Names(untrained)} is not that of the clients' models{tuning}. " + (comparison.Measure.IsShare
+            yield return $"The result of {Names(untrained)} is not that of the clients' models{tuning}. " + (Metric.IsShare
                 ? "To score those, set evaluation: { personalised: true, client_test_fraction: 0.2 } in all arms."
                 : "Studies do not score personal losses. With evaluation.personalised, they are in each run's personal.csv.");
         }
-        else if (comparison.Measure != Measure.PersonalAccuracy && Measure.All.Contains(comparison.Measure)
+        else if (Metric != Measure.PersonalAccuracy && Measure.All.Contains(Metric)
             && comparison.Arms.Any(arm => arm.Runs[0].Has(Measure.PersonalAccuracy)))
         {
             yield return "The table scores the global models. To score personalised models, set evaluation.personalised in all arms.";
         }
 
-        if (!comparison.Measure.IsShare && comparison.Arms.Any(arm => arm.Runs[0].Manifest.Program is not null
+        if (!Metric.IsShare && comparison.Arms.Any(arm => arm.Runs[0].Manifest.Program is not null
             && Configuration.Differ("model", arm.Keys, Baseline.Keys)))
         {
             yield return "The models differ. If a plug-in's model defines its own loss, check that all arms use the same one.";
@@ -182,14 +201,14 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             $"The data of {Names(others)} differs from that of {Baseline.Name}, so this is not a fair test of the algorithms.");
     }
 
-    private bool IsScoredOnUnusedModel(StudyRun run) => Comparability.IsUntrained(comparison.Measure, run)
-        || Comparability.FindUnusedModel(comparison.Measure, comparison.Options, run) is not null;
+    private bool IsScoredOnUnusedModel(StudyRun run) => Comparability.IsUntrained(Metric, run)
+        || Comparability.FindUnusedModel(Metric, comparison.Options, run) is not null;
 
     private IEnumerable<string> DescribeArmsAtChance() =>
         from arm in comparison.Arms
         let runs = comparison.RunsOf(arm)
         let count = runs.Count(run => run.HasLearnedNothing)
-        where count > 0 && comparison.Measure != Measure.PersonalAccuracy
+        where count > 0 && Metric != Measure.PersonalAccuracy
         select $"{arm.Name} learned nothing in {count} of {runs.Count} {(runs.Count == 1 ? "run" : "runs")}: the final accuracy is at "
             + $"chance level, {ChanceLevel.Finding}. Check its hyperparameters, such as local.learning_rate.";
 
@@ -210,7 +229,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         {
             if (row.IsSame)
                 yield return $"{row.Name} is bit-identical to {Baseline.Name}; check that its options take effect.";
-            else if (row.Results is null && row.Diverged == 0)
+            else if (row.Results is null && row.Unusable is null)
                 yield return $"{row.Name}: no evaluation in the scored part of the run; evaluate more often, or use --result last.";
         }
 
@@ -218,7 +237,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             yield return "The arms have no seed in common, so no differences are reported.";
     }
 
-    private IEnumerable<string> DescribeMethod()
+    public IEnumerable<string> DescribeMethod()
     {
         if (comparison.Arms.Any(arm => Configuration.Differ("evaluation.every", arm.Keys, Baseline.Keys)))
             yield return "The arms are scored on the rounds that all of them evaluated, if there are any.";

@@ -11,7 +11,9 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
     [
         .. FindingNotes.Collect(sweep.Comparisons),
         .. StudyNote.RankAll(NoteRank.Detail, DescribeUnusedKeys()),
+        .. StudyNote.RankAll(NoteRank.Confounded, DescribeUnequalRounds()),
         .. OfSettings(),
+        .. StudyNote.RankAll(NoteRank.Provisional, DescribeLateGains()),
 
         // With one arm, the costs follow from the varied key.
         .. StudyNote.RankAll(sweep.Names.Count > 1 ? NoteRank.Confounded : NoteRank.Detail, Costs()),
@@ -21,18 +23,52 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
     /// <summary>Explains the numbers.</summary>
     public string Caption()
     {
-        var scored = sweep.Comparisons.Where(comparison => comparison.Rows.Any(row => row.Diverged < row.Seeds)).ToArray();
+        var scored = sweep.Scored;
         if (scored.Length == 0)
             return StudyNotes.AllDiverged;
         var hasOneBudget = scored.All(comparison => comparison.Most == scored[0].Most);
-        var first = new StudyNotes(scored[0], numbers).Scored(hasOneBudget ? null : "each setting's rounds");
+        var first = new StudyNotes(scored[0], numbers).Scored(hasOneBudget ? null : $"each setting's rounds ({ListRounds()})");
         if (sweep.Seeds == 1)
             return first + StudyNotes.SingleSeed;
-        var results = $"{first}, ± standard deviation over {sweep.Seeds} seeds.";
+        var results = $"{first}, {StudyNotes.DescribeSpread(sweep.Measure, sweep.Seeds)}.";
         if (sweep.Family == 0)
             return results;
-        return $"{results} Differences are paired by seed, with confidence intervals [±] and the verdicts ▲ (better) and ▼ (worse). "
+        var compared = sweep.Measure.IsGeometric
+            ? "Ratios are paired by seed, with confidence intervals"
+            : "Differences are paired by seed, with confidence intervals [±]";
+        return $"{results} {compared} and the verdicts ▲ (better) and ▼ (worse). "
             + StudyNotes.DescribeConfidence(sweep.Family, sweep.Level);
+    }
+
+    private string ListRounds() => string.Join("; ",
+        from comparison in sweep.Scored
+        group comparison.Arms[0].Setting by comparison.Most into settings
+        select $"{NumberFormat.Count(settings.Key)} {NameSettings([.. settings])}");
+
+    private IEnumerable<string> DescribeUnequalRounds()
+    {
+        if (!sweep.HasUnequalRounds)
+            yield break;
+        var remedy = "";
+        if (sweep.HasCommonStop)
+            remedy = $" Use --measure {new Goal(Budget.Rounds, sweep.Measure, sweep.Comparisons[0].Target!.Value).Name}.";
+        else if (sweep.Results.All(result => result.Row.Seconds is not null))
+            remedy = " For equal time, use `compare --at seconds`.";
+        yield return $"The settings are scored within {sweep.BudgetRange} rounds, which affects the trend across them.{remedy}";
+    }
+
+    private IEnumerable<string> DescribeLateGains()
+    {
+        string[] clauses =
+        [
+            .. from comparison in sweep.Comparisons
+               from name in new VerdictNotes(comparison, numbers).ListImproving()
+               group comparison.Arms[0].Setting by name into settings
+               group settings.Key by NameSettings([.. settings]) into names
+               select $"{RunInput.JoinLabels(names)} {(names.Count() == 1 ? "is" : "are")} still improving {names.Key}",
+        ];
+        if (clauses.Length > 0)
+            yield return $"{string.Join(", and ", clauses)}: {VerdictNotes.LateGain}";
     }
 
     private IEnumerable<string> DescribeUnusedKeys() =>
@@ -44,15 +80,23 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
         from comparison in sweep.Comparisons
         from note in NotesOn(comparison).Distinct()
         group comparison.Arms[0].Setting by note into settings
-        select settings.Key with { Text = NameSettings([.. settings]) + settings.Key.Text };
+        select settings.Key with { Text = CreatePrefix([.. settings]) + settings.Key.Text };
+
+    private string CreatePrefix(Setting[] settings)
+    {
+        var names = NameSettings(settings);
+        return settings.Length == sweep.Settings.Count ? "" : $"{char.ToUpperInvariant(names[0])}{names[1..]}: ";
+    }
 
     private string NameSettings(Setting[] settings)
     {
         if (settings.Length == sweep.Settings.Count)
-            return "";
-        return settings.Length > MaxListed
-            ? $"In {settings.Length} of {sweep.Settings.Count} settings: "
-            : $"With {string.Join<Setting>("; ", settings)}: ";
+            return "in every setting";
+        if (settings.Length > MaxListed)
+            return $"in {settings.Length} of {sweep.Settings.Count} settings";
+        return settings[0].Names is [var key]
+            ? $"with {key} {RunInput.JoinLabels(settings.Select(setting => setting.Labels[0]))}"
+            : $"with {string.Join<Setting>(" and with ", settings)}";
     }
 
     // The table has a row for each tuned key, and a note on each unused one.
@@ -69,13 +113,15 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
             NoteRank.Invalid,
             comparison.Arms[0].Name == sweep.Names[0] ? [] : [$"{sweep.Baseline} was not run, so there are no differences."]),
         .. new StudyNotes(comparison, numbers).Warnings(),
+        .. StudyNote.RankAll(NoteRank.Detail, new StudyNotes(comparison, numbers).DescribeMethod()),
         .. StudyNote.RankAll(NoteRank.Confounded, Search.Caveats(comparison.Arms)),
+        .. StudyNote.RankAll(NoteRank.Provisional, TuningTies.Describe(comparison.Arms)),
     ];
 
     private IEnumerable<string> Costs()
     {
         Budget[] budgets = sweep.HasRealTime ? [Budget.Bytes, Budget.Gradients] : [Budget.Bytes, Budget.Gradients, Budget.Seconds];
-        foreach (var budget in budgets.Where(_ => sweep.Comparisons[0].Options.At == Budget.Rounds))
+        foreach (var budget in budgets.Where(_ => sweep.Measure.Goal is null && sweep.Comparisons[0].Options.At == Budget.Rounds))
         {
             foreach (var arm in sweep.Results.GroupBy(result => result.Arm.Name))
             {
@@ -86,7 +132,8 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
                 var name = budget.ToString().ToLowerInvariant();
                 var who = sweep.Names.Count > 1 ? $"{arm.Key} uses" : "The other settings use";
                 var cost = budget == Budget.Seconds ? "simulated time" : name;
-                yield return $"{who} {times} times the {cost} of {sweep.BaselineTitle}; for equal cost, use `compare --at {name}`.";
+                var remedy = sweep.Measure.UsesBudget ? $"; for equal cost, use `compare --at {name}`" : "";
+                yield return $"{who} {times} times the {cost} of {sweep.BaselineTitle}{remedy}.";
             }
 
             double? Cost(ArmResult? result) => result?.Comparison.Spent(result.Arm, budget);

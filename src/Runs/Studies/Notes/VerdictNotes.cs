@@ -3,6 +3,9 @@ namespace Starling.Runs.Studies.Notes;
 /// <summary>Notes on why a verdict may not be about the algorithms, or may not last.</summary>
 internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers numbers)
 {
+    public const string LateGain =
+        "every seed gained over a point from the third quarter to the fourth. More rounds may change the result.";
+
     // One percentage point.
     private const double NotableGain = 0.01;
 
@@ -13,9 +16,9 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
 
     public IEnumerable<StudyNote> Collect() =>
     [
-        .. StudyNote.RankAll(NoteRank.Invalid, UndefinedAuc.Describe(comparison.Arms)),
+        .. StudyNote.RankAll(NoteRank.Invalid, [.. UndefinedAuc.Describe(comparison.Arms), .. DescribeUnusableRuns()]),
         .. StudyNote.RankAll(NoteRank.Confounded, [.. DescribeObjectives(), .. DescribeConfounders()]),
-        .. StudyNote.RankAll(NoteRank.Provisional, DescribeLateGains()),
+        .. StudyNote.RankAll(NoteRank.Confounded, [.. DescribeTunedStop(), .. DescribeEarlyTargets()]),
     ];
 
     /// <summary>Compares the rounds to the target, if all arms stop at one accuracy.</summary>
@@ -28,6 +31,22 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
             yield return $"Rounds to {numbers.Target} as a multiple of those of {Baseline.Name}: {string.Join(", ", ratios)}.";
         if (comparison.Rows.Where(row => row.Reached < row.Seeds).Select(row => row.Name).ToArray() is [_, ..] missed)
             yield return $"Not all runs of {string.Join(", ", missed)} reached {numbers.Target}, so their rounds are not compared.";
+    }
+
+    /// <summary>Returns the names of the arms that are still improving.</summary>
+    public string[] ListImproving()
+    {
+        if (!comparison.Measure.IsShare || comparison.Arms.Any(arm => arm.Runs[0].Stops))
+            return [];
+        return [.. comparison.Arms.Where(arm => comparison.RunsOf(arm).All(Improves)).Select(arm => arm.Name)];
+
+        bool Improves(StudyRun run) => !run.IsDiverged && comparison.MeasureLateGain(run) > NotableGain;
+    }
+
+    public IEnumerable<string> DescribeLateGains()
+    {
+        if (ListImproving() is [_, ..] names)
+            yield return $"{string.Join(", ", names)} {(names.Length == 1 ? "is" : "are")} still improving: {LateGain}";
     }
 
     /// <summary>Whether the user has varied the keys of one section of an arm, and nothing else.</summary>
@@ -72,16 +91,37 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
         return Configuration.Differ("algorithm.name", arm.Keys, Baseline.Keys) ? [.. names.Union(["algorithm"])] : [.. names];
     }
 
-    private IEnumerable<string> DescribeLateGains()
-    {
-        if (!comparison.Measure.IsShare || comparison.Arms.Any(arm => arm.Runs[0].Stops))
-            yield break;
-        var names = comparison.Arms.Where(arm => comparison.RunsOf(arm).All(Improves)).Select(arm => arm.Name).ToArray();
-        if (names.Length == 0)
-            yield break;
-        yield return $"{string.Join(", ", names)} {(names.Length == 1 ? "is" : "are")} still improving: every seed gained over a point "
-            + "from the third quarter to the fourth. More rounds may change the result.";
+    private IEnumerable<string> DescribeUnusableRuns() =>
+        from row in comparison.Rows
+        where row.Unusable is { Cause: not UnusableRuns.Diverged }
+        group row.Name by ExplainCause(row.Unusable!.Cause) into names
+        select $"There is no result for {RunInput.JoinLabels(names)}, because {names.Key}.";
 
-        bool Improves(StudyRun run) => !run.IsDiverged && comparison.MeasureLateGain(run) > NotableGain;
+    private string ExplainCause(string cause) => (cause, comparison.Measure.Goal) switch
+    {
+        (UnusableRuns.Missed, { } goal) => $"not every run reached {goal.TargetTitle}; use more rounds or an easier target",
+        (UnusableRuns.Undefined, _) => $"not every run has a value of {comparison.Measure.Column}",
+        (_, { } goal) => $"a cost of 0 has no ratio; use `compare --measure {(goal with { Cost = Budget.Rounds }).Name}`",
+        _ => $"ratios need positive values; for differences, use `compare --measure {comparison.Measure.Column}:min`",
+    };
+
+    private IEnumerable<string> DescribeTunedStop()
+    {
+        if (comparison.CommonStop is not { } stop || comparison.Arms.All(arm => arm.Origin?.Tuning is null))
+            yield break;
+        yield return "Tuning by accuracy scores the last rounds, but these runs stop at the target. To tune for speed, run the study with "
+            + $"--measure {new Goal(Budget.Rounds, Measure.Accuracy, stop).Name}.";
+    }
+
+    private IEnumerable<string> DescribeEarlyTargets()
+    {
+        if (comparison.Measure.Goal is not { } goal)
+            yield break;
+        var names = RunInput.JoinLabels(comparison.Arms.Where(arm => comparison.RunsOf(arm).Any(ReachesAtOnce)).Select(arm => arm.Name));
+        if (names != "")
+            yield return $"{names} reached the target in a first evaluation, so the cost is an upper bound; lower evaluation.every.";
+
+        bool ReachesAtOnce(StudyRun run) =>
+            run.Curve(goal.Metric, goal.Cost).FirstOrDefault() is { Round: > 1 } first && goal.Metric.Reaches(first.Value, goal.Target);
     }
 }

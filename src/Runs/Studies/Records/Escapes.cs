@@ -11,7 +11,7 @@ internal static partial class Escapes
         ("\\~^<>|`", @"\textbackslash{} \textasciitilde{} \textasciicircum{} \textless{} \textgreater{} \textbar{} \textasciigrave{}"),
         // After a line break, LaTeX takes a bracket or a star for an argument.
         ("[*\"–—", @"{[} {*} \texttt{""} -- ---"),
-        ("±−×≤≥≠≈∞→·µ", @"$\pm$ $-$ $\times$ $\leq$ $\geq$ $\neq$ $\approx$ $\infty$ $\to$ $\cdot$ $\mu$"),
+        ("±−×≤≥≠≈∞→·µ÷", @"$\pm$ $-$ $\times$ $\leq$ $\geq$ $\neq$ $\approx$ $\infty$ $\to$ $\cdot$ $\mu$ $\div$"),
         ("▲▼", @"$\bigtriangleup$ $\bigtriangledown$"),
         ("αβγδεζηθικλμ", @"$\alpha$ $\beta$ $\gamma$ $\delta$ $\varepsilon$ $\zeta$ $\eta$ $\theta$ $\iota$ $\kappa$ $\lambda$ $\mu$"),
         ("νξοπρστυφχψω", @"$\nu$ $\xi$ $o$ $\pi$ $\rho$ $\sigma$ $\tau$ $\upsilon$ $\varphi$ $\chi$ $\psi$ $\omega$"),

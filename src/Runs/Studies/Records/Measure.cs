@@ -1,12 +1,13 @@
 namespace Starling.Runs.Studies.Records;
 
-/// <summary>The metric by which runs are compared: an evaluation column of metrics.csv.</summary>
+/// <summary>The metric by which runs are compared: an evaluation column of metrics.csv, or the cost of reaching a target in one.</summary>
 /// <param name="Column">Its name there.</param>
 /// <param name="Title">Its name in tables.</param>
 /// <param name="IsShare">Whether it is a fraction, such as an accuracy, and is shown in per cent.</param>
 internal sealed record Measure(string Column, string Title, bool IsShare)
 {
     private const string Max = ":max", Min = ":min";
+    private const string GradientNorm = LandscapeMetrics.GradientNorm, Sharpness = LandscapeMetrics.Sharpness;
 
     private static readonly HashSet<string> _otherColumns =
         [.. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Where(column => !column.IsEvaluated).Select(column => column.Name)];
@@ -14,14 +15,40 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     /// <summary>Whether higher values are better.</summary>
     public bool IsMaximised { get; init; } = IsShare;
 
+    /// <summary>If it is not null, a run's result is what it spent until the column reached a target.</summary>
+    public Goal? Goal { get; init; }
+
+    /// <summary>The measure of the column's own values. It decides whether runs are comparable.</summary>
+    internal Measure Metric => Goal?.Metric ?? this;
+
+    /// <summary>Whether results are averaged geometrically, compared as ratios and drawn on a logarithmic axis.</summary>
+    public bool IsGeometric { get; init; }
+
+    /// <summary>Whether it is computed from derivatives of the training loss.</summary>
+    public bool IsOfObjective { get; init; }
+
+    /// <summary>Whether only the last round has a value.</summary>
+    public bool IsFinalOnly => IsOfObjective && Column == Sharpness;
+
+    /// <summary>Whether runs are scored within a common budget.</summary>
+    public bool UsesBudget => Goal is null && !IsFinalOnly;
+
+    /// <summary>Its name in CSV and JSON output.</summary>
+    public string OutputName => Goal?.Name ?? Column;
+
+    /// <summary>Its name in figures and captions.</summary>
+    public string Heading => TextLayout.CreateTitle(Goal is null ? Column : Title);
+
+    public Unit Unit => Goal?.Cost.ToQuantity("").Unit ?? (IsShare ? Unit.Share : Unit.Number);
+
     /// <summary>Whether its unit depends on the loss function.</summary>
-    public bool IsLoss => Column == "perplexity" || Column.Split('_').Contains("loss");
+    public bool IsLoss => IsOfObjective || Column == "perplexity" || Column.Split('_').Contains("loss");
 
     /// <summary>Whether it is evaluated on the clients' training samples.</summary>
-    public bool IsOnTrainingData => this == TrainLoss || Column.StartsWith("client_", StringComparison.Ordinal);
+    public bool IsOnTrainingData => this == TrainLoss || IsOfObjective || Column.StartsWith("client_", StringComparison.Ordinal);
 
     /// <summary>The text that <see cref="Parse"/> reads.</summary>
-    public string Name => BuiltIn.Contains(this) ? Column : Column + (IsMaximised ? Max : Min);
+    public string Name => Goal is not null || BuiltIn.Contains(this) ? OutputName : Column + (IsMaximised ? Max : Min);
 
     /// <summary>The accuracy of the personalised models, each on its client's test samples.</summary>
     public static Measure PersonalAccuracy { get; } = new("personal_accuracy", "personal accuracy", IsShare: true);
@@ -42,21 +69,27 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public static IReadOnlyList<Measure> BuiltIn => field ??=
     [
         .. All.Concat(RoundRecord.Columns.Where(column => column.IsEvaluated).Concat(RequestedMetrics.BuiltIn)
-            .Select(column => Named(column.Name, column.Unit == Unit.Share))).DistinctBy(measure => measure.Column),
+            .Select(column => Named(column.Name, column.Unit == Unit.Share)))
+            .Concat([Named(GradientNorm, isShare: false), Named(Sharpness, isShare: false)]).DistinctBy(measure => measure.Column),
     ];
 
     /// <summary>Whether a column of metrics.csv holds evaluations, as opposed to costs and counts.</summary>
     public static bool IsEvaluation(string column) => !_otherColumns.Contains(column);
 
-    /// <summary>Reads the value of <c>--measure</c>: a built-in column, or another one followed by <c>:max</c> or <c>:min</c>.</summary>
+    /// <summary>Reads <c>--measure</c>: a cost to a target, a built-in column, or another one with <c>:max</c> or <c>:min</c>.</summary>
     /// <exception cref="InputException">It is not an evaluation column, or its direction is missing or wrong.</exception>
     public static Measure Parse(string text)
     {
+        if (Goal.Parse(text) is { } goal)
+            return goal.ToMeasure();
         var isMaximised = text.EndsWith(Max, StringComparison.Ordinal) ? true : text.EndsWith(Min, StringComparison.Ordinal) ? false
             : (bool?)null;
         var column = isMaximised is null ? text : text[..^Max.Length];
         if (BuiltIn.FirstOrDefault(measure => measure.Column == column) is { } known)
         {
+            // Metrics of plug-ins had these names first. With a direction, they are still compared by their differences.
+            if (known.IsGeometric && isMaximised is { } given)
+                return known with { IsGeometric = false, IsMaximised = given };
             return isMaximised != !known.IsMaximised ? known : throw new InputException(
                 $"--measure {text}: {(known.IsMaximised ? "higher" : "lower")} values of {column} are better; use --measure {column}.");
         }
@@ -66,7 +99,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
             ? Named(column, isShare: false) with { IsMaximised = direction }
             : throw new InputException($"--measure: '{column}' is not a built-in evaluation column; allowed: "
                 + $"{string.Join(", ", BuiltIn.Select(measure => measure.Column))}. For a metric of your own, add the direction that is "
-                + $"better, as in test_dice{Max} or test_error{Min}.");
+                + $"better, as in test_dice{Max} or test_error{Min}. For the cost of reaching a target, write rounds_to:0.9.");
     }
 
     /// <summary>The evaluation columns that a run will record.</summary>
@@ -86,7 +119,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     }
 
     /// <summary>Returns the column that scores a run. With one global model, every node has the test accuracy of that model.</summary>
-    public string ChooseColumn(Func<string, bool> hasValues) => this == NodeAccuracy && !hasValues(Column) ? Accuracy.Column : Column;
+    public string ChooseColumn(Func<string, bool> hasValues) => Metric == NodeAccuracy && !hasValues(Column) ? Accuracy.Column : Column;
 
     /// <summary>Whether a run with these evaluation columns has a score.</summary>
     public bool IsScoredBy(IEnumerable<string> columns) => columns.Contains(ChooseColumn(columns.Contains));
@@ -95,7 +128,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public static IEnumerable<Measure> SelectRequested(IEnumerable<string> columns)
     {
         var known = Catalogue.BuiltIn.Metrics.SelectMany(metric => metric.Columns).Select(column => column.Name);
-        var builtIn = known.Prepend(RequestedMetrics.Balanced.Name).Intersect(columns).Select(Parse);
+        var builtIn = known.Prepend(RequestedMetrics.Balanced.Name).Concat([GradientNorm, Sharpness]).Intersect(columns).Select(Parse);
 
         // The metrics of tasks and sites begin with test_. All other unknown columns are those of a plug-in.
         var added = columns.Where(column => IsEvaluation(column) && !column.StartsWith("test_", StringComparison.Ordinal))
@@ -112,9 +145,41 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     };
 
     /// <summary>The error for an experiment or run that has only other evaluation columns, or null if it has this one.</summary>
-    public string? ErrorFor(string name, IEnumerable<string> columns) => IsScoredBy(columns) ? null
-        : $"--measure: {name} does not record {Column}; use one of {string.Join(", ", columns)}"
-            + (this == NodeAccuracy || Column == "consensus_distance" ? "." : ", or request the metric in the evaluation section.");
+    public string? ErrorFor(string name, IEnumerable<string> columns)
+    {
+        if (IsScoredBy(columns))
+            return null;
+        var error = $"--measure: {name} does not record {Column}; use one of {string.Join(", ", columns)}";
+        if (Metric.IsOfObjective)
+            return $"{error}, or run it with --set \"evaluation.metrics=[{Column}]\".";
+        if (Goal is not null && Metric == Accuracy)
+            return $"{error}, as in {(Goal with { Metric = TrainLoss }).Name}.";
+        var canBeRequested = Metric != NodeAccuracy && Column != "consensus_distance";
+        return canBeRequested ? $"{error}, or request the metric in the evaluation section." : $"{error}.";
+    }
+
+    /// <summary>Returns why the runs of an experiment will have no score, or null.</summary>
+    public string? FindError(string name, RunSetup setup) => ErrorFor(name, [.. ColumnsOf(setup)]) ?? Goal?.FindError(name, setup);
+
+    public string FormatTarget(double target) => IsShare ? NumberFormat.Level(target) : NumberFormat.Number(target, 12);
+
+    /// <summary>Converts a result to the scale on which it is averaged and tested.</summary>
+    public double ToScale(double value) => IsGeometric ? PortableMath.Log(value) : value;
+
+    public double FromScale(double value) => IsGeometric ? Ratio.Exponentiate(value) : value;
+
+    /// <summary>Whether <see cref="ToScale"/> is defined for a value.</summary>
+    public bool IsOnScale(double value) => !IsGeometric || value > 0;
+
+    /// <summary>Returns the arithmetic or geometric mean. If a value has no logarithm, the latter is the smallest value.</summary>
+    public double Average(double[] values) => values.All(IsOnScale) ? FromScale(values.Select(ToScale).Average()) : values.Min();
+
+    /// <summary>Returns the standard deviation. The geometric one is a factor of at least 1.</summary>
+    public double ComputeDeviation(double[] values) => FromScale(PairedDifference.DeviationOf(Array.ConvertAll(values, ToScale)));
+
+    /// <summary>Returns the difference of each seed's results, or of their logarithms.</summary>
+    public double[] Subtract(double[] results, double[] baseline) =>
+        [.. results.Zip(baseline, (own, other) => ToScale(own) - ToScale(other))];
 
     /// <summary>The first measure that all runs have, or null. A run that diverged before its first evaluation does not count.</summary>
     public static Measure? FirstInCommon(IReadOnlyList<StudyRun> runs) =>
@@ -126,7 +191,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public bool Judges(string? source) => !IsShare || source != Training.Data.Sources.TextSource.Name;
 
     /// <summary>Whether a value is as good as a target.</summary>
-    public bool Reaches(double value, double target) => IsMaximised ? value >= target : value <= target;
+    public bool Reaches(double value, double target) => Metric.IsMaximised ? value >= target : value <= target;
 
     /// <summary>Why a target is invalid, or null if it is valid or absent.</summary>
     public string? TargetError(double? target) => target is null || (target > 0 && target <= (IsShare ? 1 : double.MaxValue)) ? null
@@ -154,7 +219,11 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     /// <summary>The best of some values.</summary>
     public double Best(IEnumerable<double> values) => IsMaximised ? values.Max() : values.Min();
 
-    private static Measure Named(string column, bool isShare) => new(column, column.Replace('_', ' '), isShare);
+    private static Measure Named(string column, bool isShare) => new(column, column.Replace('_', ' '), isShare)
+    {
+        IsOfObjective = column is GradientNorm or Sharpness,
+        IsGeometric = column is GradientNorm or Sharpness,
+    };
 }
 
 /// <summary>What is spent on a run, so that arms can be compared with equal budgets.</summary>

@@ -21,7 +21,10 @@ internal sealed record StudyFile
     /// The version of new studies. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. From format 4 on, runs use
     /// the corrected rules. For the tables of each format, see <see cref="ComparisonOptions.Format"/>.
     /// </summary>
-    public const int NewestFormat = 9;
+    public const int NewestFormat = 10;
+
+    /// <summary>The last format without geometric measures, <see cref="TuningSeeds"/> and a sweep's row of uploads.</summary>
+    public const int FormatWithoutRatios = 9;
 
     /// <summary>The last format in which every heading of a sweep repeats its kind and all its options.</summary>
     public const int FormatWithoutKindHeadings = 8;
@@ -66,6 +69,10 @@ internal sealed record StudyFile
     /// <summary>The value of <c>--measure</c>; null selects the default metric.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Measure { get; init; }
+
+    /// <summary>The value of <c>--tune-seeds</c>; null stands for 1.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? TuningSeeds { get; init; }
 
     /// <summary>The keys that a sweep varies; null if the study is not a sweep.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -205,7 +212,8 @@ internal sealed record StudyFile
         ];
     }
 
-    private ArmOrigin OriginOf(StudyArm arm) => new(Level, [.. arm.Search?.Chosen.Keys ?? []]) { Tuning = arm.Search };
+    private ArmOrigin OriginOf(StudyArm arm) =>
+        new(Level, [.. arm.Search?.Chosen.Keys ?? []]) { Tuning = arm.Search, ShowsUploads = Format > FormatWithoutRatios };
 
     private bool IsComplete(StudyArm? arm) => arm?.Runs.All(run => run is not null) == true && (Varied is null
         || (Varied.Count is 1 or 2 && arm.Setting?.Where(value => value.Value is not null).Select(value => value.Key).Order()
@@ -270,8 +278,13 @@ internal sealed record StudiedRun(ulong Seed, string Folder, string MetricsSha25
 
 /// <summary>The outcome of a trial.</summary>
 /// <param name="Values">The values by their keys.</param>
-/// <param name="Result">Its result on validation samples; null if it diverged.</param>
-internal sealed record TrialResult(IReadOnlyDictionary<string, string> Values, double? Result);
+/// <param name="Result">Its result on validation samples; null if one of its runs has none.</param>
+internal sealed record TrialResult(IReadOnlyDictionary<string, string> Values, double? Result)
+{
+    /// <summary>Whether it has no result although it did not diverge, for example because it missed the target.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Missed { get; init; }
+}
 
 /// <summary>What a search found for an arm.</summary>
 /// <param name="Chosen">The best values.</param>
@@ -281,4 +294,10 @@ internal sealed record TuningResult(IReadOnlyDictionary<string, string> Chosen, 
     /// <summary>A key whose values could not be ranked because they change the unit of the loss, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Unranked { get; init; }
+
+    /// <summary>How far from the best result another one counts as tied; null before format 10.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? TieMargin { get; init; }
+
+    public bool IsChosen(TrialResult trial) => new Setting(trial.Values) == new Setting(Chosen);
 }

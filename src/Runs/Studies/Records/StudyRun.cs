@@ -175,9 +175,20 @@ internal sealed class StudyRun
         where point.Item is (not null, not null)
         select new Evaluation(point.Index + 1, point.Item.First!.Value, point.Item.Second!.Value);
 
+    /// <summary>Returns the evaluations that none of the other runs skipped, and the last one.</summary>
+    public IEnumerable<Evaluation> ListCommonEvaluations(Measure measure, IEnumerable<StudyRun> others)
+    {
+        StudyRun[] sparser = [.. others.Where(other => !HasScheduleOf(other))];
+        return Curve(measure, Budget.Rounds)
+            .Where(point => point.Round == Rounds || !sparser.Any(other => other.Skips(point, measure, Budget.Rounds)));
+    }
+
+    /// <summary>Whether <c>evaluation.metrics</c> lists a metric. It may still have no value.</summary>
+    public bool Requests(string metric) => Configuration.ValueOf("evaluation.metrics", Keys).Split('[', ']', ',', ' ').Contains(metric);
+
     /// <summary>Whether the run has no result: a value was not finite, or the measure is a loss and its loss exploded.</summary>
-    public bool DivergesIn(Measure measure) => IsDiverged || (!measure.IsShare && HasExploded)
-        || (!Measure.All.Contains(measure) && ValuesOf(measure.Column).Any(value => !double.IsFinite(value ?? 0)));
+    public bool DivergesIn(Measure measure) => IsDiverged || (!measure.Metric.IsShare && HasExploded)
+        || (!Measure.All.Contains(measure.Metric) && ValuesOf(measure.Column).Any(value => !double.IsFinite(value ?? 0)));
 
     /// <summary>Whether this run had the round of another run's evaluation at the same cost, but did not evaluate it.</summary>
     public bool Skips(Evaluation other, Measure measure, Budget budget) =>

@@ -72,6 +72,7 @@ internal static class SupplementReadme
         const string Repeated = StudySupplement.RepeatedFolder;
         string[] code = plugIn is null ? [] : [GuardPath(plugIn)];
         string[] measure = study.Measure is null ? [] : ["--measure", study.Measure];
+        string[] tuning = study.TuningSeeds is { } seeds ? ["--tune-seeds", $"{seeds}"] : [];
         string[] arguments = [.. experiments.Files.Keys.Select(GuardPath), "--seeds", $"{study.Seeds.Count}", .. experiments.Options];
         return
         [
@@ -84,7 +85,7 @@ internal static class SupplementReadme
             $"Run the whole study again, including any tuning. {Repeated}/table.csv should then",
             $"equal table.csv. {Repeated}/study.json has only the study's rules, such as its",
             "significance level, and no results.",
-            "", FormatCommand(["run", .. code, .. arguments, .. measure, "--out", $"../{Repeated}"]),
+            "", FormatCommand(["run", .. code, .. arguments, .. measure, .. tuning, "--out", $"../{Repeated}"]),
         ];
     }
 

@@ -13,7 +13,7 @@ internal sealed class OtherMetrics
         if (results.Count == 0)
             return;
         var runs = results.SelectMany(result => result.Arm.Runs).ToArray();
-        var compared = results[0].Row.Measure;
+        var compared = results[0].Row.Measure.Metric;
         var others = Measure.SelectRequested(runs.SelectMany(run => run.Evaluated).Distinct()).Where(one => one.Column != compared.Column);
         AddTable("other metrics", others.Select(measure =>
             CreateColumn(measure.Title, result => FormatCell(result.Comparison.ScoreOther(result.Arm, measure), measure))));
@@ -95,6 +95,8 @@ internal sealed class OtherMetrics
     {
         if (values is null)
             return NumberFormat.Missing;
+        if (measure.IsGeometric)
+            return StudyNumbers.SummariseGeometric(measure, values);
         return Format(values.Average(), 4) + (values.Length > 1 ? $" ± {Format(PairedDifference.DeviationOf(values), 2)}" : "");
 
         string Format(double value, int digits) =>

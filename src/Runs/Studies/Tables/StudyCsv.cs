@@ -6,6 +6,8 @@ namespace Starling.Runs.Studies.Tables;
 /// </summary>
 internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
 {
+    public const string TuningName = "tuning.csv";
+
     // Ten decimals leave too few digits of a smaller loss.
     private const double Tiny = 1e-6;
     private const string Recorded = $"{Setting.LabelDistance},{Setting.SpectralGap}";
@@ -33,14 +35,16 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
         let row = result.Row
         select Line(result.Arm,
         [
-            $"{row.Seeds}", $"{row.Diverged}", _measure.Column, Number(row.Mean), Number(row.Results is null ? null : row.Deviation),
-            Number(row.Difference?.Mean), Number(row.Difference?.Low), Number(row.Difference?.High),
+            $"{row.Seeds}", $"{row.Diverged}", Text(_measure.OutputName),
+            Number(row.Mean), Number(row.Results is null ? null : row.Deviation),
+            Number(row.LinearDifference?.Mean), Number(row.LinearDifference?.Low), Number(row.LinearDifference?.High),
             Number(row.Difference?.HalfWidth is null ? null : 1 - row.Difference.Alpha), row.Verdict, Number(result.Comparison.Target),
             $"{row.Reached}", Number(double.IsFinite(row.RoundsToTarget) ? row.RoundsToTarget : null),
             Number(row.Bytes), Number(row.Gradients),
             .. _varied.Length > 0 ? [Number(result.Arm.LabelDistance), Number(result.Arm.SpectralGap)] : (string[])[],
             .. HasTimes ? [Number(row.Seconds), Number(double.IsFinite(row.SecondsToTarget) ? row.SecondsToTarget : null)] : (string[])[],
             .. _hasRatios ? [Number(row.RoundsRatio?.Mean), Number(row.RoundsRatio?.Low), Number(row.RoundsRatio?.High)] : (string[])[],
+            .. _measure.IsGeometric ? [Number(row.Ratio?.Mean), Number(row.Ratio?.Low), Number(row.Ratio?.High)] : (string[])[],
             .. TunedKeys.Select(key => FormatTuned(result.Arm, key)),
         ]));
 
@@ -52,10 +56,30 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
         from run in result.Comparison.RunsOf(result.Arm)
         select Line(result.Arm,
         [
-            $"{run.Seed}", result.Comparison.HasDiverged(run) ? "diverged" : run.Manifest.Status, _measure.Column,
+            $"{run.Seed}", result.Comparison.HasDiverged(run) ? "diverged" : run.Manifest.Status, Text(_measure.OutputName),
             .. Enum.GetValues<RunResultKind>().Select(kind => Number(result.Comparison.ScoreOf(run, kind)?.Value)),
             .. withRecorded ? [Number(run.Manifest.LabelDistance), Number(run.Manifest.SpectralGap)] : (string[])[],
         ]));
+
+    /// <summary>Returns tuning.csv, with a row for each candidate of each tuned arm and setting.</summary>
+    public string ListCandidates()
+    {
+        string[] keys = [.. results.SelectMany(result => result.Arm.Origin?.TunedKeys ?? []).Distinct()];
+        return File(
+            string.Join(',', keys.Select(Text).Prepend("score,status")),
+            from result in results
+            let tuning = result.Arm.Origin?.Tuning
+            from trial in tuning?.Tried ?? []
+            let values = keys.Select(key => FormatValue(SearchedKey.LabelOf(trial.Values.GetValueOrDefault(key, ""))))
+            select Line(result.Arm, [Number(trial.Result), DescribeStatus(tuning!, trial), .. values]));
+    }
+
+    private static string DescribeStatus(TuningResult tuning, TrialResult trial) => trial switch
+    {
+        { Missed: true } => UnusableRuns.Missed,
+        { Result: null } => UnusableRuns.Diverged,
+        _ => tuning.IsChosen(trial) ? "chosen" : "complete",
+    };
 
     private string File(string columns, IEnumerable<string> lines) =>
         string.Join('\n', [string.Join(',', ["arm", .. _varied.Select(Text), columns, .. SelectorKeys.Select(Text)]), .. lines]) + "\n";
@@ -97,6 +121,8 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
             header += ",simulated_seconds,seconds_to_target";
         if (_hasRatios)
             header += ",rounds_ratio,rounds_ratio_low,rounds_ratio_high";
+        if (_measure.IsGeometric)
+            header += ",ratio,ratio_low,ratio_high";
         return string.Join(',', TunedKeys.Select(Text).Prepend(header));
     }
 }

@@ -35,11 +35,16 @@ internal sealed class StudyTable : IStudyTable
             new(comparison.Measure.Title, IsText: false, Result),
             several ? new($"vs {Escapes.OneLine(baseline.Name)}", IsText: false, Difference) : null,
             several ? new("", IsText: true, row => row.Wording) : null,
+        ];
+        Column?[] costs =
+        [
             comparison.Target is null ? null : new($"to {_numbers.Target}", IsText: false, Reached) { MayBeBound = true },
             baseline.Bytes is null || !several ? null : bytes,
             baseline.Gradients is null || !several ? null : new("grads", IsText: false, row => Times(row.Gradients, baseline.Gradients)),
         ];
-        _columns = [.. columns.OfType<Column>()];
+
+        // The costs of whole runs would be mistaken for those until the target.
+        _columns = [.. columns.Concat(comparison.Measure.Goal is null ? costs : []).OfType<Column>()];
     }
 
     /// <summary>Groups runs into arms and compares them; null if no run has ended.</summary>
@@ -74,6 +79,7 @@ internal sealed class StudyTable : IStudyTable
         .. _notes,
         .. StudyNote.RankAll(NoteRank.Result, DescribesTuning ? Search.Choices(Comparison.Arms) : []),
         .. StudyNote.RankAll(NoteRank.Confounded, DescribesTuning ? Search.Caveats(Comparison.Arms) : []),
+        .. StudyNote.RankAll(NoteRank.Provisional, DescribesTuning ? TuningTies.Describe(Comparison.Arms) : []),
     ];
 
     /// <summary>Whether the notes include the results of the study's hyperparameter search.</summary>
@@ -170,13 +176,19 @@ internal sealed class StudyTable : IStudyTable
         double ratio => $"×{NumberFormat.Fixed(ratio, 1)}",
     };
 
-    private static string Diverged(ArmRow row) => $"{row.Diverged} of {row.Seeds} diverged";
+    private string Result(ArmRow row) => row switch
+    {
+        { Results: { } results } => _numbers.Summary(results),
+        { Unusable: { } runs } when Comparison.Rows.Count == 1 => runs.ToString(),
+        _ => NumberFormat.Missing,
+    };
 
-    private string Result(ArmRow row) => row.Mean is null ? row.Diverged > 0 && Comparison.Rows.Count == 1 ? Diverged(row) : "–"
-        : _numbers.Summary(row.Results!);
-
-    private string Difference(ArmRow row) => row.Diverged > 0 ? Diverged(row)
-        : row.Difference is null ? "" : _numbers.Signed(row.Difference, withInterval: !row.HasTooFewSeeds(row.Difference));
+    private string Difference(ArmRow row) => row switch
+    {
+        { Unusable: { } runs } => runs.ToString(),
+        { Difference: { } difference } => _numbers.Signed(difference, withInterval: !row.HasTooFewSeeds(difference)),
+        _ => "",
+    };
 
     /// <summary>The median rounds to the target, and how many runs reached it unless all did.</summary>
     public static string Reached(ArmRow row) =>

@@ -4,6 +4,7 @@ namespace Starling.Runs.Studies.Tables;
 internal sealed class SweepTable : IStudyTable
 {
     private const int Width = 79;
+    private const string Uploads = "uploads";
 
     // The columns of a wider text table continue below it.
     private const int TableWidth = 100;
@@ -66,10 +67,12 @@ internal sealed class SweepTable : IStudyTable
     public string Latex() => $"{new OtherMetrics(Results).StackLatex(BodyOf(".tex"))}\n"
         + string.Concat(Notes.Append(Caption).Select(note => $"% {Escapes.OneLine(note)}\n"));
 
-    /// <summary>Returns the cells without the recorded values, the second accuracy and the tuned values, for a small screen.</summary>
+    /// <summary>Returns the cells without secondary rows, such as the recorded and the tuned values, for a small screen.</summary>
     public IEnumerable<SweepBlock> ListBriefBlocks()
     {
         var omitted = Results.SelectMany(result => result.Arm.Origin?.TunedKeys ?? []).Append(Sweep.OtherAccuracyTitle).ToHashSet();
+        if (!Sweep.Settings[0].Values.Keys.Any(key => Configuration.IsIn(key, "compression")))
+            omitted.Add(Uploads);
         return ShownBlocks.Select(block => block with
         {
             Head = [block.Head[0]],
@@ -77,9 +80,13 @@ internal sealed class SweepTable : IStudyTable
         });
     }
 
-    public Drawing Figure() => new SweepFigure(Sweep).Draw();
+    public Drawing Figure() => new SweepFigure(Sweep.SelectDrawn()).Draw();
 
     private ComparisonOptions Options => Sweep.Comparisons[0].Options;
+
+    private bool ShowsUploads => Sweep.Measure.Goal is null && Results.All(result => result.Arm.Origin?.ShowsUploads == true)
+        && Results.GroupBy(result => result.Arm.Name, result => result.Row.BytesUp)
+            .Any(bytes => bytes.Max() > (1 + StudyNotes.Slack) * bytes.Min());
 
     private SweepBlock[] CreateBlocks(bool marksBounds) =>
     [
@@ -107,6 +114,7 @@ internal sealed class SweepTable : IStudyTable
             Sweep.Family == 0 || (name == Sweep.Baseline && Sweep.Names.Count > 1) ? null : Detail($"vs {Sweep.BaselineTitle}", Difference),
             Detail(Sweep.OtherAccuracyTitle, result =>
                 result.Comparison.OtherAccuracies(result.Arm) is { } others ? _numbers.Summary(others) : null),
+            ShowsUploads ? Detail(Uploads, result => NumberFormat.Bytes(result.Row.BytesUp)) : null,
             Sweep.ShowsTime ? Detail(Quantity.NameTime(Sweep.HasRealTime), result => FormatTime(result.Row.Seconds)) : null,
             hasTarget ? Detail($"rounds to {_numbers.Target}", result => MarkBound(result, StudyTable.Reached(result.Row))) : null,
             Detail("ratio of rounds", result => result.Row.RoundsRatio?.ToString()),
@@ -129,19 +137,22 @@ internal sealed class SweepTable : IStudyTable
     private string Result(ArmResult? result) => result?.Row switch
     {
         { Results: { } results } => _numbers.Summary(results),
-        { Diverged: > 0 } row => $"{row.Diverged} of {row.Seeds} diverged",
+        { Unusable: { } runs } => runs.ToString(),
         _ => NumberFormat.Missing,
     };
 
     private string? Difference(ArmResult result) => result.Row switch
     {
-        { Obstacle: { } obstacle, Difference: { } untested } => $"{_numbers.Signed(untested.Mean)} ({obstacle.Reason})",
+        { Obstacle: { } obstacle, Difference: { } untested } => $"{_numbers.Signed(untested, withInterval: false)} ({obstacle.Reason})",
         { Verdict: "baseline" or "incomparable" or "same" } row => row.Wording,
         { Difference: { } difference } row => row.Verdict switch { "better" => "▲ ", "worse" => "▼ ", _ => "" }
-            + _numbers.Signed(difference.Mean)
-            + (row.ShownInterval is null ? "" : $" [±{_numbers.Signed(difference.HalfWidth!.Value).TrimStart('+')}]"),
+            + FormatDifference(difference, withInterval: row.ShownInterval is not null),
         _ => null,
     };
+
+    private string FormatDifference(PairedDifference difference, bool withInterval) => withInterval && !Sweep.Measure.IsGeometric
+        ? $"{_numbers.Signed(difference.Mean)} [±{_numbers.Signed(difference.HalfWidth!.Value).TrimStart('+')}]"
+        : _numbers.Signed(difference, withInterval);
 
     private static IEnumerable<string> TextOf(SweepBlock block)
     {

@@ -21,6 +21,12 @@ internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candid
     /// <summary>The candidates that are different experiments.</summary>
     public IReadOnlyList<Candidate> Distinct { get; } = Search.Distinct(Candidates);
 
+    /// <summary>The number of seeds over which each candidate is averaged.</summary>
+    public int TuningSeeds { get; init; } = 1;
+
+    /// <summary>The number of its tuning runs.</summary>
+    public int Trials => Distinct.Count > 1 ? Distinct.Count * TuningSeeds : 0;
+
     /// <summary>The experiment as its file has it, without any tuned value; null if nothing is tuned, or if that is not valid.</summary>
     public Experiment? Untuned { get; init; }
 }

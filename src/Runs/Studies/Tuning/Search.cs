@@ -25,13 +25,18 @@ internal static class Search
     private const ulong SeedOffset = 1_000_000;
 
     /// <summary>
-    /// The experiment that tries a candidate. It runs all rounds: a stop at one accuracy would give all trials that result.
+    /// The experiment that tries a candidate. A stop at one accuracy would give all trials that result, so it runs all rounds, unless
+    /// the measure is the cost of reaching that accuracy.
     /// </summary>
-    /// <param name="seed">The first seed that is reported.</param>
-    public static Experiment Trial(Experiment experiment, ulong seed) => experiment with
+    /// <param name="seed">The first seed that is reported, plus the index of the tuning seed.</param>
+    public static Experiment Trial(Experiment experiment, ulong seed, Measure? measure) => experiment with
     {
         Seed = seed + SeedOffset,
-        Evaluation = experiment.Evaluation with { Split = EvaluationSection.Validation, StopAtAccuracy = null },
+        Evaluation = experiment.Evaluation with
+        {
+            Split = EvaluationSection.Validation,
+            StopAtAccuracy = measure?.Goal?.AllowsStop(experiment) == true ? experiment.Evaluation.StopAtAccuracy : null,
+        },
     };
 
     /// <summary>The candidates without those that repeat an earlier one, such as 0.1 and 1e-1.</summary>
@@ -66,31 +71,40 @@ internal static class Search
             : null;
     }
 
-    /// <summary>Chooses the candidate with the best result, the earlier one in a tie. Diverged trials are excluded.</summary>
+    /// <summary>Chooses the candidate with the best result, the earlier one in a tie. It must have a result with every seed.</summary>
     /// <param name="arm">The arm.</param>
-    /// <param name="runs">The trial of each of its distinct candidates.</param>
+    /// <param name="trials">The tuning runs of its distinct candidates, candidate by candidate.</param>
     /// <param name="selected">The metric; null selects the default.</param>
-    /// <exception cref="InputException">All of them diverged.</exception>
-    public static (Candidate Best, TuningResult Tuning) Choose(PlannedArm arm, IReadOnlyList<StudyRun> runs, Measure? selected = null)
+    /// <exception cref="InputException">No candidate has a result.</exception>
+    public static (Candidate Best, TuningResult Tuning) Choose(PlannedArm arm, IReadOnlyList<StudyRun> trials, Measure? selected = null)
     {
-        var (candidates, (measure, results)) = (arm.Distinct, ResultsOf(runs, selected));
-        int[] finished = [.. Enumerable.Range(0, runs.Count).Where(i => results[i] is not null)];
+        var (measure, scores) = ResultsOf(trials, selected);
+        var bySeed = scores.Chunk(arm.TuningSeeds);
+        double?[] results = [.. bySeed.Select(own => own.Contains(null) ? null : measure?.Average([.. own.OfType<double>()]))];
+        var runs = trials.Chunk(arm.TuningSeeds).ToArray();
+        int[] finished = [.. Enumerable.Range(0, runs.Length).Where(i => results[i] is not null)];
         if (finished.Length == 0)
-            throw new InputException($"{arm.Setting.Qualify(arm.Name)}: every tuning run diverged; try smaller learning rates.");
+            throw new InputException($"{arm.Setting.Qualify(arm.Name)}: {ExplainFailure(runs, measure)}.");
 
         // Losses in different units cannot be ranked, so only those in the unit of the file compete, or else those in that of the first.
-        IReadOnlyDictionary<string, string> own = arm.Untuned is null ? runs[finished[0]].Keys : KeysOf(arm.Untuned);
-        var unit = runs[finished.FirstOrDefault(i => Comparability.OtherUnit(measure!, runs[i].Keys, own) is null, finished[0])].Keys;
-        var ranked = finished.ToLookup(i => Comparability.OtherUnit(measure!, runs[i].Keys, unit));
-        var result = measure!.Best(ranked[null].Select(i => results[i]!.Value));
-        var best = candidates[ranked[null].First(i => results[i] == result)];
-        return (best, new(best.Values, [.. candidates.Zip(results, (one, value) => new TrialResult(one.Values, value))])
+        var keys = Array.ConvertAll(runs, same => same[0].Keys);
+        var own = arm.Untuned is null ? keys[finished[0]] : KeysOf(arm.Untuned);
+        var metric = measure!.Metric;
+        var unit = keys[finished.FirstOrDefault(i => Comparability.OtherUnit(metric, keys[i], own) is null, finished[0])];
+        var ranked = finished.ToLookup(i => Comparability.OtherUnit(metric, keys[i], unit));
+        var result = measure.Best(ranked[null].Select(i => results[i]!.Value));
+        var best = arm.Distinct[ranked[null].First(i => results[i] == result)];
+        var tried = arm.Distinct.Select((one, i) => new TrialResult(one.Values, results[i])
+        {
+            Missed = results[i] is null && !runs[i].Any(run => run.DivergesIn(measure)),
+        });
+        return (best, new(best.Values, [.. tried])
         {
             Unranked = ranked.Select(group => group.Key).FirstOrDefault(key => key is not null),
         });
     }
 
-    /// <summary>The results of runs in the selected or the default metric; null for a run that diverged.</summary>
+    /// <summary>The results of runs in the selected or the default metric; null for a run that diverged or missed the target.</summary>
     public static (Measure? Measure, double?[] Results) ResultsOf(IReadOnlyList<StudyRun> runs, Measure? selected)
     {
         var measure = selected ?? Measure.FirstInCommon(runs);
@@ -128,6 +142,21 @@ internal static class Search
         var others = arms.Where(arm => arm.Tuning.Tried.Count < most).Select(arm => arm.Arm);
         if (fewest < most)
             yield return $"Fewer values were tried for {string.Join(", ", others)} than for the others.";
+    }
+
+    private static string ExplainFailure(StudyRun[][] candidates, Measure? measure)
+    {
+        var stable = Array.FindAll(candidates, runs => measure is not null && !runs.Any(run => run.DivergesIn(measure)));
+        var hasOneSeed = candidates[0].Length == 1;
+        if (stable.Length == 0)
+            return $"{(hasOneSeed ? "every tuning run" : "a tuning run of every candidate")} diverged; try smaller learning rates";
+        if (measure!.Goal is not { Metric: var metric } goal || stable.Any(runs => runs.Any(run => !run.Curve(metric, goal.Cost).Any())))
+            return $"no tuning candidate has a value of {measure.Name}; use another --measure";
+        var reached = stable.Select(runs => metric.IsMaximised ? runs.Min(FindBest) : runs.Max(FindBest));
+        return $"no tuning candidate reached {goal.TargetTitle}{(hasOneSeed ? "" : " with every seed")}; the best reached "
+            + $"{metric.FormatValue(metric.Best(reached))}. Use an easier target, more rounds or other candidates";
+
+        double FindBest(StudyRun run) => metric.Best(run.Curve(metric, goal.Cost).Select(point => point.Value));
     }
 
     private static (string Arm, TuningResult Tuning, bool IsPrivate)[] Tuned(IReadOnlyList<Arm> arms) =>

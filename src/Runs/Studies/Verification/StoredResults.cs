@@ -46,11 +46,12 @@ internal static partial class StoredResults
     private static IEnumerable<string> RowErrors(string name, string[] stored, ArmComparison comparison)
     {
         var lines = stored.SkipWhile(line => !RuleBelowHeadings().IsMatch(line)).Skip(1).ToArray();
+        var ratios = comparison.Measure.IsGeometric ? new StudyTable(comparison) : null;
         foreach (var (i, row) in comparison.Rows.Index())
         {
             if (CellsAfterName(lines.ElementAtOrDefault(i) ?? "", row.Name) is not { } cells)
                 yield return $"{name}: the row of {row.Name} is missing.";
-            else if (!HasNumbers(cells, row, comparison))
+            else if (ratios is null ? !HasNumbers(cells, row, comparison) : !HasRatios(cells, row, ratios))
                 yield return $"{name}: the numbers of {row.Name} do not match the runs.";
             else if (!VerdictWord().Matches(cells).All(word => (word.Value == "not significant" ? "open" : word.Value) == row.Verdict))
                 yield return $"{name}: the verdict on {row.Name} does not match the runs.";
@@ -64,6 +65,15 @@ internal static partial class StoredResults
         var separator = line.StartsWith('|') ? @" \| " : line.EndsWith('\\') ? " & " : "  ";
         var match = Regex.Match(line, $@"^(?:\| )?{pattern}{separator}(.*)$", RegexOptions.NonBacktracking);
         return match.Success ? match.Groups[1].Value : null;
+    }
+
+    // Costs have units such as kB, so the digits are compared as in a sweep. Only the columns after the ratio may be left out.
+    private static bool HasRatios(string cells, ArmRow row, StudyTable table)
+    {
+        string[] shown = [.. TokensOf(cells)];
+        string[] expected = [.. table.Cells(row).Skip(1)];
+        var required = expected.Take(2).SelectMany(TokensOf).Count();
+        return shown.Length >= required && expected.SelectMany(TokensOf).Take(shown.Length).SequenceEqual(shown);
     }
 
     // A row may omit what is not required, but each of its numbers must be the next one, to the digits that it shows.
@@ -89,7 +99,7 @@ internal static partial class StoredResults
         return
         [
             (unit * row.Mean, true), (isOfSeeds ? unit * row.Deviation : null, true),
-            (row.Diverged > 0 ? row.Diverged : null, false), (row.Diverged > 0 ? row.Seeds : null, false),
+            (row.Unusable?.Count, false), (row.Unusable?.Seeds, false),
             (unit * difference?.Mean, !row.IsSame), (unit * difference?.Low, hasInterval), (unit * difference?.High, hasInterval),
             (row.RoundsToTarget, false), (row.Reached, false), (row.Seeds, false),
             (row.Bytes / baseline.Bytes, false), (row.Gradients / baseline.Gradients, false),

@@ -53,7 +53,13 @@ public sealed class RoundsRatioTests : IDisposable
         Arm[] arms = [CreateArm("a", 40, 36, 42), CreateArm("a", 580, 580, 640)];
         var settings = arms.Select((arm, i) => arm with { Setting = new(new Dictionary<string, string> { ["local.steps"] = $"{i + 1}" }) });
 
-        Assert.Matches(@"ratio of rounds +– +15\.3 \(13\.4 to 17\.4\)", new SweepTable(new([.. settings], new())).ToString());
+        var table = new SweepTable(new([.. settings], new()));
+
+        Assert.Matches(@"ratio of rounds +– +15\.3 \(13\.4 to 17\.4\)", table.ToString());
+        Assert.Contains("rounds (36 with steps 1; 580 with steps 2)", table.Caption);
+        Assert.Contains(table.Notes, note => note.EndsWith("Use --measure rounds_to:0.97.", StringComparison.Ordinal));
+        Assert.Equal("Rounds to 97 % against local.steps", table.Figure().Title);
+        Assert.Equal("15.3 (13.4 to 17.4)", table.Sweep.SelectDrawn().Results[1].Row.Ratio!.ToString());
     }
 
     private Arm CreateArm(string name, params int[] rounds) => new(name, [.. rounds.Select((count, i) => CreateRun(i + 1, count, 0.98))]);

@@ -131,6 +131,25 @@ public sealed class StudyTests : IDisposable
     }
 
     [Fact]
+    public void TuningByACost_PrefersTheFastestCandidate_UnlessItMissesWithASeed()
+    {
+        using var folder = new StudyFolder();
+        var arm = new PlannedArm("a", "a.yaml", [One("fedavg", "local.learning_rate=0.1"), One("fedavg", "local.learning_rate=0.5")]);
+        var accurate = folder.Run("fedavg", 1, [0.1, 0.2, 0.3, 0.99]);
+        var fast = folder.Run("fedavg", 1, [0.9, 0.9, 0.9, 0.9]);
+        var missed = folder.Run("fedavg", 2, [0.8, 0.8, 0.8, 0.8]);
+        var rounds = Measure.Parse("rounds_to:0.9");
+
+        var twice = Search.Choose(arm with { TuningSeeds = 2 }, [accurate, fast, fast, missed], rounds).Tuning.Tried;
+
+        Assert.Same(arm.Candidates[0], Search.Choose(arm, [accurate, fast]).Best);
+        Assert.Same(arm.Candidates[1], Search.Choose(arm, [accurate, fast], rounds).Best);
+        Assert.Equal(2, twice[0].Result!.Value, 12);
+        Assert.True(twice[1].Missed);
+        Assert.Contains("the best reached 80.0 %", Assert.Throws<InputException>(() => Search.Choose(arm, [missed, missed], rounds)).Message);
+    }
+
+    [Fact]
     public void LossesInOtherUnits_AreNotRanked()
     {
         using var folder = new StudyFolder();
