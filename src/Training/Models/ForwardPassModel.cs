@@ -11,12 +11,15 @@ internal static class ForwardPassModel
 
     public static Architecture Create(ModelTask task, ParameterLayout layout, IReadOnlyList<InitialValues> initial, ForwardPass forward)
     {
-        if (!IsRandom(task.Input, layout, forward))
-            return task.ByTorch(layout, initial, device => TorchModel.From(layout, forward, device));
+        if (!IsRandom(task.Input, layout, RunForward))
+            return task.ByTorch(layout, initial, device => TorchModel.From(layout, RunForward, device));
         return task.ByTorch(layout, initial, device => TorchModel.From(layout, RunExclusively, device)) with { Findings = [RandomFinding] };
 
         Tensor RunExclusively(Tensor rows, IReadOnlyList<Tensor> parameters) =>
-            TorchGenerator.RunExclusively(() => forward(rows, parameters));
+            TorchGenerator.RunExclusively(() => RunForward(rows, parameters));
+
+        Tensor RunForward(Tensor rows, IReadOnlyList<Tensor> parameters) =>
+            NativeAbort.RunStep("the forward pass", () => forward(rows, parameters));
     }
 
     private static bool IsRandom(InputShape input, ParameterLayout layout, ForwardPass forward)
@@ -24,6 +27,11 @@ internal static class ForwardPassModel
         if (Libtorch.Fault is not null)
             return false;
         TorchRuntime.Prepare();
+        return NativeAbort.RunTrial(() => DrawsInTrial(input, layout, forward));
+    }
+
+    private static bool DrawsInTrial(InputShape input, ParameterLayout layout, ForwardPass forward)
+    {
         using var scope = NewDisposeScope();
         try
         {

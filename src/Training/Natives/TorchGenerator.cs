@@ -37,6 +37,13 @@ internal static class TorchGenerator
         }
     }
 
+    /// <summary>Gives up the generator on a thread whose work will never return.</summary>
+    public static void ReleaseLock()
+    {
+        while (_lock.IsHeldByCurrentThread)
+            _lock.Exit();
+    }
+
     /// <summary>Runs work on the CPU under a fixed seed, and reports whether it drew random numbers.</summary>
     public static (T Result, bool IsRandom) RunTrial<T>(Func<T> work) => RunSeeded(seed: 0, CPU, () =>
     {

@@ -13,17 +13,23 @@ internal static class TorchFailure
 
     /// <summary>Returns the error that ends the experiment, with the user's line if it is known.</summary>
     /// <param name="step">What failed, such as "the backward pass".</param>
-    public static StarlingException Wrap(string step, Exception failure)
+    public static StarlingException Wrap(string step, Exception failure) =>
+        new(Describe(step, failure.Message, new StackTrace(failure, fNeedFileInfo: true)), failure);
+
+    /// <summary>Returns the message of <see cref="Wrap"/> for an error's text and stack.</summary>
+    public static string Describe(string step, string error, StackTrace stack)
     {
-        var frame = Array.Find(new StackTrace(failure, fNeedFileInfo: true).GetFrames(), IsOfUser);
+        var frame = Array.Find(stack.GetFrames(), IsOfUser);
         var place = frame is null ? "" : $" at {frame.GetFileName()}:{frame.GetFileLineNumber()}";
-        return new($"model: {step} failed{place}: {GetReason(failure)}. Check the model's code and its inputs.", failure);
+        return $"model: {step} failed{place}: {ShortenError(error)}. Check the model's code and its inputs.";
     }
 
     /// <summary>Returns libtorch's message without its C++ frames.</summary>
-    public static string GetReason(Exception failure)
+    public static string GetReason(Exception failure) => ShortenError(failure.Message);
+
+    private static string ShortenError(string error)
     {
-        var lines = failure.Message.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var lines = error.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
         // TorchScript prints its traceback before the reason.
         var reason = Array.FindLast(lines, line => line.StartsWith("RuntimeError: ", StringComparison.Ordinal)) ?? lines.FirstOrDefault("");

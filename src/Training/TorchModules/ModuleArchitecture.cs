@@ -11,6 +11,11 @@ internal static class ModuleArchitecture
     {
         definition.Task.RequireBias(definition.Name);
         TorchRuntime.Prepare();
+        return NativeAbort.RunTrial(() => TryAndDescribe(definition));
+    }
+
+    private static Architecture TryAndDescribe(ModuleDefinition definition)
+    {
         try
         {
             var module = definition.CreateModule();

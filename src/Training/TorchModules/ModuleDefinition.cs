@@ -52,7 +52,7 @@ internal sealed record ModuleDefinition(
     {
         try
         {
-            return code() ?? throw Check.Reject($"{step} returned null", "return its result");
+            return NativeAbort.RunStep($"{step} of {Name}", code) ?? throw Check.Reject($"{step} returned null", "return its result");
         }
         catch (Exception e) when (TorchFailure.IsOfModel(e))
         {
