@@ -164,6 +164,8 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
         var directory = display.Directory;
         if (code == ExitCode.Diverged)
             directory = await FetchedRun.TryFetchDivergedAsync(server, display.Status, manifests.LocateRun(run.Id), cancellation);
+        else if (display.Status.State == Api.State.Failed)
+            throw new RemoteRunFailedException(run.Id);
         else if (directory is null)
             throw new ServerException("The study was stopped; run the same command again to resume it.", code);
 

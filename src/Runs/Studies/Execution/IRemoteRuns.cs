@@ -32,3 +32,6 @@ internal interface IRemoteRunObserver : IRunObserver
     /// <summary>Receives the server's explanation for a run whose directory will say that it has diverged.</summary>
     void ReportDivergence(string message);
 }
+
+/// <summary>A run has failed on the server, and its reason has been reported. The server can still train the other arms.</summary>
+internal sealed class RemoteRunFailedException(string id) : StarlingException($"Experiment {id} has failed on the server.");

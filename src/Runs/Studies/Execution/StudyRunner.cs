@@ -37,6 +37,7 @@ internal sealed class StudyRunner
     private readonly SemaphoreSlim _localTurns;
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<int, Counter> _running = new();
+    private readonly ConcurrentBag<string> _failedArms = [];
     private long _roundsDone;
     private long _roundsRun;
 
@@ -135,7 +136,12 @@ internal sealed class StudyRunner
         await Task.WhenAll(Enumerable.Range(0, Places).Select(_ => Task.Factory.StartNew(
             () => Work(queue, ended, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
         cancellation.ThrowIfCancellationRequested();
-        return _folders;
+        if (_failedArms.IsEmpty)
+            return _folders;
+        var failed = string.Join(", ", _failedArms.Distinct().Order(StringComparer.Ordinal));
+        throw new StarlingException(
+            $"The study has no table, because {failed} failed on the server. Finished runs are kept in {_folder}, and `starling compare` "
+            + "shows their results. Fix or remove what failed, and run the command again.");
     }
 
     private Experiment DirectOutput(PlannedRun run) =>
@@ -193,6 +199,11 @@ internal sealed class StudyRunner
     {
         cancellation.ThrowIfCancellationRequested();
         var run = _runs[index];
+        var arm = run.Setting.Qualify(run.Arm);
+
+        // Each further seed could crash the server again.
+        if (_failedArms.Contains(arm))
+            return;
         var counter = new Counter(this, run);
         _running[index] = counter;
         try
@@ -203,6 +214,10 @@ internal sealed class StudyRunner
             Pending?.Remove(run);
             lock (_lock)
                 ended(run, counter.Folder is null);
+        }
+        catch (RemoteRunFailedException)
+        {
+            _failedArms.Add(arm);
         }
         finally
         {
