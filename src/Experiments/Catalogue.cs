@@ -175,8 +175,17 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
     /// <returns>The description, or null if the plug-in is not in the stack trace.</returns>
     public string? Explain(Exception failure)
     {
-        var frame = failure is StarlingException ? null
-            : new StackTrace(failure, fNeedFileInfo: true).GetFrames().FirstOrDefault(frame => frame.GetFileName() == Path);
-        return frame is null ? null : $"{Path}:{frame.GetFileLineNumber()}: {failure.GetType().Name}: {failure.Message}";
+        if (failure is StarlingException)
+            return null;
+        var frames = new StackTrace(failure, fNeedFileInfo: true).GetFrames();
+        var error = $"{failure.GetType().Name}: {failure.Message}";
+        if (Array.Find(frames, frame => frame.GetFileName() == Path) is { } located)
+            return $"{Path}:{located.GetFileLineNumber()}: {error}";
+
+        // Optimised code has no line for a failed bounds check.
+        var top = Array.Find(frames, frame => frame.GetMethod()?.Module.Assembly != typeof(object).Assembly);
+        if (top?.GetMethod() is { } method && top.GetFileName() is null && method.Module.Assembly == Assembly)
+            return $"{Path}: in {method.DeclaringType?.Name}.{method.Name}: {error}";
+        return null;
     }
 }

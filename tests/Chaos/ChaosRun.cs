@@ -56,6 +56,7 @@ public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
             if (!await Reach(deployment, Math.Min(last + disturbance.Rounds, latest), limit))
                 return number;
             await Wait.Pause(disturbance.DelayMilliseconds, limit);
+            await AwaitTrials(deployment, limit);
             var at = string.Join(' ', deployment.Look().Select(standing => standing.Rounds));
             say($"{number + 1}/{disturbances.Count}: {disturbance}; rounds {at}");
             await disturber.Make(disturbance, limit);
@@ -65,6 +66,16 @@ public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
         }
 
         return disturbances.Count;
+    }
+
+    // An experiment that has lost two silos in one round runs that round alone. A third loss would rightly fail it.
+    private static async Task AwaitTrials(Deployment deployment, CancellationToken limit)
+    {
+        while (deployment.Look().Any(standing => standing is { IsSuspect: true, Status.IsActive: true }))
+        {
+            deployment.Keep();
+            await Wait.Pause(IdleLookMilliseconds, limit);
+        }
     }
 
     // False if the experiments are over before.

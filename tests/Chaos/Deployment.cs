@@ -16,7 +16,8 @@ public sealed class Deployment : IDisposable
     /// <param name="database">Connection string of their database, or null for files.</param>
     /// <param name="needsDisk">Whether the data directory has a disk of its own.</param>
     /// <param name="network">The servers' own network, or null.</param>
-    public Deployment(int silos, string? database, bool needsDisk = false, Network? network = null)
+    /// <param name="plugIn">The path of the plug-in that they serve, or null.</param>
+    public Deployment(int silos, string? database, bool needsDisk = false, Network? network = null, string? plugIn = null)
     {
         _network = network;
         _authority = silos > 1 ? new TestAuthority(Path.Combine(_folder.Path, "certificates")) : null;
@@ -26,7 +27,10 @@ public sealed class Deployment : IDisposable
         Silos =
         [
             .. Enumerable.Range(0, silos).Select(number => new SiloProcess(
-                number, Path.Combine(data, $"silo{number}"), LogOf(number), reached, _authority, network?.PlaceOf(number) ?? SiloPlace.Here)),
+                number, Path.Combine(data, $"silo{number}"), LogOf(number), reached, _authority, network?.PlaceOf(number) ?? SiloPlace.Here)
+            {
+                PlugIn = plugIn,
+            }),
         ];
         _progress = new(Path.Combine(data, "silo0"), database);
         foreach (var silo in Silos)

@@ -17,7 +17,7 @@ public sealed class Progress(string folder, string? database) : IDisposable
         try
         {
             var store = new ExperimentStore(_source is null ? new FileRecordStore(Path.Combine(folder, "experiments")) : new PostgresRecordStore(_source));
-            _known = [.. store.All().Select(id => new Standing(id, store.RoundsFinished(id), store.Status(id)))];
+            _known = [.. store.All().Select(id => new Standing(id, store.RoundsFinished(id), store.Status(id), store.ReadLosses(id).MustRunAlone))];
         }
         catch (Exception e) when (e is IOException or DbException or TimeoutException or StarlingException)
         {
@@ -31,4 +31,4 @@ public sealed class Progress(string folder, string? database) : IDisposable
 }
 
 /// <summary>How an experiment stands.</summary>
-public sealed record Standing(string Id, int Rounds, ExperimentStatus Status);
+public sealed record Standing(string Id, int Rounds, ExperimentStatus Status, bool IsSuspect);

@@ -19,6 +19,9 @@ public sealed class SiloProcess(int number, string folder, string log, string? d
     /// <summary>Its number, from 0.</summary>
     public int Number => number;
 
+    /// <summary>The path of the plug-in that it serves, or null.</summary>
+    public string? PlugIn { get; init; }
+
     /// <summary>Whether it runs, be it stopped or not.</summary>
     public bool IsAlive => _process is { HasExited: false };
 
@@ -40,9 +43,10 @@ public sealed class SiloProcess(int number, string folder, string log, string? d
                 "--cluster", "chaos", "--advertise", place.SiloAddress, "--silo-port", Text(_ports[2]), "--gateway-port", Text(_ports[3]),
                 "--cert", _certificate.Path, "--key", _certificate.Key!, "--cluster-authority", authority!.Path,
             ];
+        string[] plugIn = PlugIn is null ? [] : [PlugIn];
         string[] serve =
         [
-            .. space, "dotnet", PublishedTool.Assembly, "serve", "--data", folder, "--device", "cpu",
+            .. space, "dotnet", PublishedTool.Assembly, "serve", .. plugIn, "--data", folder, "--device", "cpu",
             "--urls", $"{UrlOf(_ports[0])},{UrlOf(_ports[1])}", "--insecure", .. cluster,
         ];
         var start = new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" >>\"$0\" 2>&1", log, .. serve]);

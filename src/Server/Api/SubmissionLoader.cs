@@ -7,6 +7,9 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
     // Python code may never return, or may wait for a worker that is training. The next validation then starts beside it.
     private static readonly TimeSpan _pythonTurn = TimeSpan.FromSeconds(10);
 
+    // C# code may never return either, but this turn must usually suffice to load a large dataset.
+    private static readonly TimeSpan _turn = TimeSpan.FromMinutes(1);
+
     // Validation loads the data, of one experiment at a time to bound memory. Built-in experiments never wait for Python.
     private readonly SemaphoreSlim _loading = new(1);
     private readonly SemaphoreSlim _loadingPython = new(1);
@@ -47,7 +50,7 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         var gate = isPython ? _loadingPython : _loading;
         await gate.WaitAsync(cancellation);
         Task working = Task.Run(work, cancellation);
-        await working.WaitAsync(isPython ? _pythonTurn : Timeout.InfiniteTimeSpan, silo.Time, CancellationToken.None)
+        await working.WaitAsync(isPython ? _pythonTurn : _turn, silo.Time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         gate.Release();
         return await (Task<T>)working;

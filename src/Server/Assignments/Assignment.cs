@@ -98,7 +98,7 @@ internal sealed class Assignment
         }
         catch (Exception e)
         {
-            _results[place] = ClientResult.Failed(order, WorkFailure.From(e));
+            _results[place] = ClientResult.Failed(order, _silo.DescribeFailure(e));
         }
 
         Backlog.End(place);

@@ -80,7 +80,10 @@ public sealed record ServerOptions
     /// <summary>Whether the log is written as JSON.</summary>
     public bool LogsJson { get; init; }
 
-    /// <summary>Receives the log. The default, null, writes it to standard error. The server does not dispose of the provider.</summary>
+    /// <summary>
+    /// Receives the log. The default, null, writes it to standard error. The server disposes of the provider only if its cluster declares
+    /// it dead. It then also ends your program's process, with exit code 5.
+    /// </summary>
     public ILoggerProvider? LogProvider { get; init; }
 
     /// <summary>Minimum level of log messages.</summary>

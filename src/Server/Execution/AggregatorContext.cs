@@ -11,6 +11,9 @@ internal sealed record AggregatorContext(string Id, SiloResources Silo, IGrainFa
     /// <summary>What the experiment is waiting for. Use it only within the grain's turns.</summary>
     public Waiting Waiting { get; } = new();
 
+    /// <summary>Is awaited by <see cref="EndWait"/>.</summary>
+    public Func<Task> WaitEnded { get; init; } = () => Task.CompletedTask;
+
     public Attempts Attempts { get; } = new(Silo.Time);
 
     public IExperimentGrain Experiment => Grains.GetGrain<IExperimentGrain>(Id);
@@ -27,6 +30,23 @@ internal sealed record AggregatorContext(string Id, SiloResources Silo, IGrainFa
 
     /// <inheritdoc cref="InTurn{T}"/>
     public Task InTurn(Func<Task> work) => Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.None, _turns).Unwrap();
+
+    /// <summary>Clears <see cref="Waiting"/> before the server computes, so that a crash counts again. Use it only within turns.</summary>
+    public Task EndWait()
+    {
+        Waiting.Over();
+        return WaitEnded();
+    }
+
+    /// <summary>Says what the experiment waits for, or returns an empty text. Use it only within the grain's turns.</summary>
+    public async Task<string> DescribeWait(bool isLoaded)
+    {
+        if (Waiting.Text != "")
+            return Waiting.Text;
+        if (Silo.Trainers.DescribeBlockage(Id) is { } blockage)
+            return blockage;
+        return isLoaded ? "" : await Grains.GetGrain<IQueueGrain>(0).Waiting(Id);
+    }
 
     /// <summary>Reports a transient failure. Use it only within the grain's turns.</summary>
     public void Pause(string reason)

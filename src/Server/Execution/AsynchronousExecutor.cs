@@ -85,6 +85,7 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
         await Context.InTurn(async () =>
         {
             await Context.TrySend(SendRequests, cancellation);
+            await Context.EndWait();
             TakeArrived();
         });
         var (reduction, results) = (new Reduction(Setup, task), new List<ClientResult>());

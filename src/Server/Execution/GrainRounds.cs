@@ -45,7 +45,10 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
             var tooFew = secure is not null ? secure.TooFew : replies < _needed ? (replies, _needed) : null;
             _quorum.NoteReplies(blocks);
             if (tooFew is null && !restarts)
+            {
+                await context.EndWait();
                 return new(blocks, dropped, secure?.Dropouts);
+            }
 
             absent = tooFew is null ? dropped : [];
             if (tooFew is not var (got, needed))

@@ -22,7 +22,7 @@ internal sealed class StatisticsCollector(LoadedExperiment experiment, Aggregato
         var replies = await WaitForReplies();
         var sites = Array.ConvertAll(replies, reply => reply.Failure is null ? SiteMessages.ReadStatistics(_needed, reply) : null);
         string[] notes = [.. ListNotes(replies, sites).Take(MaxNotes)];
-        context.Waiting.Over();
+        await context.EndWait();
         try
         {
             var merged = _needed.Merge([.. sites.OfType<SampleStatistics>()]);

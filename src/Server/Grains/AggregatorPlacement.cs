@@ -3,7 +3,7 @@ using Orleans.Runtime.Placement;
 namespace Starling.Server.Grains;
 
 /// <summary>Keeps an experiment on the silos that the queue has chosen for it. Use it only within the aggregator's turns.</summary>
-internal sealed class AggregatorPlacement(AggregatorContext context, IGrainContext aggregator)
+internal sealed class AggregatorPlacement(AggregatorContext context, IGrainContext aggregator, CrashGuard guard)
 {
     private readonly ClusterView _cluster = context.Silo.Cluster;
     private Task _checking = Task.CompletedTask;
@@ -23,6 +23,7 @@ internal sealed class AggregatorPlacement(AggregatorContext context, IGrainConte
         if (silos is { Addresses: [] })
         {
             context.Waiting.Paused("no silo has enough free memory until another experiment ends.");
+            await guard.SuspendTrial();
             return false;
         }
 
@@ -86,7 +87,10 @@ internal sealed class AggregatorPlacement(AggregatorContext context, IGrainConte
             return null;
         try
         {
-            return await Queue.Place(context.Id, context.Silos?.Addresses ?? []);
+            var silos = await Queue.Place(context.Id, context.Silos?.Addresses ?? []);
+
+            // A suspect borrows no silos, so that it can crash only one.
+            return guard.MustRunAlone && silos is { Addresses.Length: > 1 } ? new(silos.Addresses[..1], silos.Names[..1]) : silos;
         }
         catch (Exception e) when (!WorkFailure.IsTransient(e) && !_cluster.AllConfirm(typeof(IPlacementGrain)))
         {

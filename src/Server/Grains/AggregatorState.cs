@@ -27,9 +27,20 @@ internal abstract class AggregatorState
     }
 
     /// <summary>Finished rounds are being committed for a cancellation or a silo's stop, and no further round may start.</summary>
-    public sealed class Pausing(Task end) : AggregatorState
+    public sealed class Pausing(Task committing, TimeProvider time) : AggregatorState
     {
-        public bool IsOver => end.IsCompleted;
+        // Whoever has asked for a commit is about to cancel the experiment, or to stop a silo.
+        private static readonly TimeSpan _pauseAfterCommit = TimeSpan.FromSeconds(3);
+
+        private readonly Task _end = PauseAfter(committing, time);
+
+        public bool IsOver => _end.IsCompleted;
+
+        private static async Task PauseAfter(Task committing, TimeProvider time)
+        {
+            await committing;
+            await Task.Delay(_pauseAfterCommit, time);
+        }
     }
 
     /// <summary>The experiment was cancelled or has failed, and the dashboard still needs the views of its last round.</summary>

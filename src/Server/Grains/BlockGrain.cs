@@ -92,7 +92,7 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
             }
             catch (Exception e)
             {
-                var failure = new ClientResult(order.At, done[0].Client, 0, null, 0, 0, [], WorkFailure.From(e));
+                var failure = new ClientResult(order.At, done[0].Client, 0, null, 0, 0, [], silo.DescribeFailure(e));
                 report = report with { Results = [], Failures = [failure] };
             }
         }

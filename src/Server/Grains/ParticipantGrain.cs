@@ -68,7 +68,7 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
         }
         catch (Exception e)
         {
-            result = ClientResult.Failed(order, WorkFailure.From(e));
+            result = ClientResult.Failed(order, Silo.DescribeFailure(e));
         }
 
         if (!ReferenceEquals(Request, order))

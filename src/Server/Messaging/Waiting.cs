@@ -9,6 +9,9 @@ internal sealed class Waiting
     /// <summary>The message; empty while the experiment runs.</summary>
     public string Text { get; private set; } = "";
 
+    /// <summary>Whether it waits for external clients.</summary>
+    public bool IsForSites => Text != "" && !_isPause;
+
     /// <summary>Clears the message.</summary>
     public void Over() => (Text, _isPause) = ("", false);
 

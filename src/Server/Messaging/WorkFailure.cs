@@ -21,7 +21,10 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
     [Id(5)]
     public string? Silo { get; init; }
 
-    public static WorkFailure From(Exception e) => e switch
+    public static WorkFailure From(Exception e) => From(e, program: null);
+
+    /// <param name="program">The plug-in whose exceptions get their file and line, or null.</param>
+    public static WorkFailure From(Exception e, ProgramSource? program) => e switch
     {
         WorkFailedException { Failure: var failure } => failure,
         _ when MemoryBudget.IsExhausted(e) => new(FailureKind.Failed, MemoryBudget.Exhausted) { IsOutOfMemory = true },
@@ -33,6 +36,7 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
         _ when IsTransient(e) => new(FailureKind.Interrupted, e.Message) { MayBePermanent = StorageException.IsAmbiguous(e) },
         StarlingException => new(FailureKind.Failed, e.Message),
         DbException => new(FailureKind.Failed, $"The database rejected an operation of the experiment: {e.Message}"),
+        _ when program?.Explain(e) is { } fault => new(FailureKind.Failed, fault),
         _ => new(FailureKind.Failed, $"Internal error, please report it: {e}"),
     };
 

@@ -33,9 +33,11 @@ internal static class PageApi
     private static readonly TimeSpan _silence = TimeSpan.FromSeconds(15);
 
     /// <summary>Adds <c>/</c> and the files that it names, which are part of the program.</summary>
-    public static void MapPage(this IEndpointRouteBuilder app)
+    /// <param name="hasOrleansDashboard">Whether the page's header links to it.</param>
+    public static void MapPage(this IEndpointRouteBuilder app, bool hasOrleansDashboard = false)
     {
-        Map("/", "text/html", PageFiles.Index);
+        var link = hasOrleansDashboard ? "<a href=\"dashboard/\">Silos and grains</a>\n" : "";
+        Map("/", "text/html", PageFiles.Index.Replace("</header>", $"{link}</header>", StringComparison.Ordinal));
         Map("/page.js", "text/javascript", PageFiles.Script);
         Map("/page.css", "text/css", PageFiles.DashboardStyle);
         Map("/examples.json", "application/json", Examples());

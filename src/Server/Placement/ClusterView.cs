@@ -21,6 +21,13 @@ internal sealed class ClusterView(
 
     public bool HasSeveralSilos => Active.Skip(1).Any();
 
+    /// <summary>Increases with every change of the membership.</summary>
+    public long Version => members.CurrentSnapshot.Version.Value;
+
+    /// <summary>Returns whether another silo is dead or unknown. One that is still shutting down has not ended.</summary>
+    public bool HasEnded(string address) => address != Here && !members.CurrentSnapshot.Members.Values
+        .Any(member => member.Status != SiloStatus.Dead && member.SiloAddress.ToParsableString() == address);
+
     /// <summary>Like <see cref="AllKnow"/>, but false while the version of an active silo is not known yet.</summary>
     public bool AllConfirm(Type grain) => Active.All(manifests.Current.Silos.ContainsKey) && AllKnow(grain);
 

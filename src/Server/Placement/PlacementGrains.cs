@@ -69,3 +69,12 @@ internal sealed record SiloCapacity(
     /// <summary>The number of experiments that it runs at a time.</summary>
     public int Places => Math.Max(MinPlaces, Threads);
 }
+
+/// <summary>The aggregator grain, on silos that count losses. The grain key is the experiment ID.</summary>
+[Alias("starling.IGuardedAggregator")]
+internal interface IGuardedAggregator : IGrainWithStringKey
+{
+    /// <summary>Interrupts the round and commits the finished ones, because a suspect is about to run alone.</summary>
+    [Alias("YieldToSuspect")]
+    Task YieldToSuspect();
+}

@@ -11,8 +11,8 @@ namespace Starling.Server.Rounds;
 /// <param name="committed">Called for each round once it is committed, on any thread.</param>
 internal sealed class CommitWriter(ExperimentStore store, string id, bool gathers, TimeProvider time, Action<Commit> committed)
 {
-    // Rounds wait for storage that is this far behind.
-    private const int MostWaiting = 1000;
+    /// <summary>Rounds wait for storage that is this far behind.</summary>
+    public const int MostWaiting = 1000;
 
     // Rounds are gathered for so many times as long as the last commit took, but never so long that somebody who watches would notice.
     private const int PausePerWrite = 30;

@@ -28,6 +28,20 @@ internal sealed class RunCommits
 
     public bool IsDeferred => _deferred is not null;
 
+    /// <summary>
+    /// The first round of which a crash left no record, or 0. Every round is committed until the run has passed that crash, so that another
+    /// one repeats only its own round.
+    /// </summary>
+    public int LostRound { get; init; }
+
+    // How many rounds after LostRound the crash may really have happened.
+    private int UnrecordedRounds => _mode switch
+    {
+        CommitMode.Gathered => CommitWriter.MostWaiting,
+        CommitMode.Trailing => 1,
+        _ => 0,
+    };
+
     /// <summary>Waits until another round may be added.</summary>
     public Task<bool> WaitForRoom() => _writer?.Room() ?? Task.FromResult(true);
 
@@ -36,16 +50,17 @@ internal sealed class RunCommits
     /// <param name="mustBeVisible">Whether to wait until the API shows the round.</param>
     public async Task<bool> Add(Commit round, WireBuffer? state, bool isLast, bool mustBeVisible)
     {
+        var isRecovering = LostRound > 0 && round.Record.Round <= LostRound + UnrecordedRounds;
         bool mustFlush;
         if (_deferred is not null)
         {
             var isDue = await Task.Run(() => _deferred.Add(round, state));
-            mustFlush = isDue && !isLast;
+            mustFlush = (isDue || isRecovering) && !isLast;
         }
         else
         {
             _writer!.Add(round, state);
-            mustFlush = _mode == CommitMode.Waiting || isLast || mustBeVisible;
+            mustFlush = _mode == CommitMode.Waiting || isLast || mustBeVisible || isRecovering;
         }
 
         return !mustFlush || await Flush();

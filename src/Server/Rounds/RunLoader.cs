@@ -14,7 +14,8 @@ internal sealed class RunLoader(AggregatorContext context, RetryLimit retries)
     public bool HasDeferredCommits => _commits is { IsDeferred: true };
 
     /// <summary>Loads the run in order to continue it, after <see cref="CloseCommits"/>. It may roll damaged rounds back.</summary>
-    public async Task<(CommittedRun Run, RunCommits Commits)> Load()
+    /// <param name="lostRound">See <see cref="RunCommits.LostRound"/>.</param>
+    public async Task<(CommittedRun Run, RunCommits Commits)> Load(int lostRound)
     {
         var experiment = await context.Silo.LoadForTraining(context.Id);
         if (experiment.AwaitedStatistics is not null)
@@ -25,7 +26,7 @@ internal sealed class RunLoader(AggregatorContext context, RetryLimit retries)
 
         var run = await Task.Run(() => _recovery.Load(experiment));
         await Task.Run(() => _store.DeleteProgress(context.Id));
-        _commits = new(run, context, ReportCommit);
+        _commits = new(run, context, ReportCommit) { LostRound = lostRound };
         return (run, _commits);
     }
 
@@ -41,6 +42,17 @@ internal sealed class RunLoader(AggregatorContext context, RetryLimit retries)
             var rounds = Enumerable.Range(1, _store.RoundsDone(context.Id));
             return CommittedRun.Load(experiment, context, [.. rounds.Select(round => _store.RequireCommit(context.Id, round))]);
         });
+    }
+
+    /// <summary>Stores the files of a finished run, settles its commits, and completes the experiment.</summary>
+    public async Task Publish(CommittedRun run, RunCommits commits)
+    {
+        var result = await Task.Run(() => RunPublisher.Publish(context.Silo, run));
+        if (!await commits.FlushPublished())
+            return;
+        await CloseCommits();
+        await context.Experiment.Published(result.FinalHash, result.Remark ?? "");
+        await Task.Run(() => RunPublisher.DeleteInterimRecords(_store, run));
     }
 
     /// <inheritdoc cref="Recovery.ReportDamage"/>

@@ -46,6 +46,9 @@ internal sealed class LoadedExperiments(
 
     public ServedCode Code => _code.Code;
 
+    /// <summary>The plug-in that the silo was started with, or null.</summary>
+    public ProgramSource? Program => catalogue.Program;
+
     /// <summary>This silo's name for messages.</summary>
     public string SiloName => silo;
 

@@ -9,7 +9,7 @@ namespace Starling.Server.Silos;
 internal sealed record SiloResources(
     ExperimentStore Store, FileChunks Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
     ReplyFiles ReplyFiles, Transfers Transfers, Delivery Delivery, ClusterView Cluster, TimeProvider Time, ExecutionOptions Options,
-    Holders Holders, RunFolders RunFolders, CommitPolicy CommitPolicy, WriteGate WriteGate)
+    Holders Holders, RunFolders RunFolders, CommitPolicy CommitPolicy, WriteGate WriteGate, Suspects Suspects)
 {
     /// <summary>Limits how many uploads of external clients are read from files at a time, for validation or aggregation.</summary>
     public SemaphoreSlim Uploads { get; } = new(1);
@@ -30,6 +30,9 @@ internal sealed record SiloResources(
             throw new WorkFailedException(failure with { Reason = reason, Silo = Cluster.Here });
         }
     }
+
+    /// <summary>Classifies an exception of work that may have run the code of the served plug-in.</summary>
+    public WorkFailure DescribeFailure(Exception e) => WorkFailure.From(e, Experiments.Program);
 
     public SiloCapacity DescribeCapacity() =>
         new(Cluster.Here, Experiments.SiloName, Trainers.Threads, MemoryBudget.Limit, Experiments.Code, Experiments.Ids);

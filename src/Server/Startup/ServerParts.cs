@@ -87,7 +87,7 @@ internal static class ServerParts
             app.MapOrleansDashboard(BearerHandler.DashboardPath).RequireAuthorization(Policies.Admin);
         app.MapExperiments(options);
         app.MapRuns().RequireAuthorization(Policies.Admin).WithTags("experiments");
-        app.MapPage();
+        app.MapPage(options.HasDashboard);
         app.MapProbes();
         app.MapOpenApi("/openapi.json").AllowAnonymous();
     }

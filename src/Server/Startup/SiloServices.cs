@@ -48,9 +48,11 @@ internal static class SiloServices
             provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), Path.Combine(folder, "inputs"),
             catalogue ?? Catalogue.BuiltIn, provider.GetRequiredService<PlugInCache>(), provider.GetRequiredService<WriteGate>(),
             NameSilo(provider), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
-        services.AddSingleton(_ => new DeviceTrainers(DeviceSetup.OfServer(devices, catalogue ?? Catalogue.BuiltIn)));
+        services.AddSingleton(provider => new DeviceTrainers(
+            DeviceSetup.OfServer(devices, catalogue ?? Catalogue.BuiltIn), provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));
         services.AddSingleton<ClusterView>();
+        services.AddSingleton<Suspects>();
         services.AddSingleton(provider => new ClusterHealth(provider.GetRequiredService<ILocalSiloDetails>().SiloAddress));
         services.AddSingleton<Transfers>();
         services.AddSingleton<TransferHooks>();

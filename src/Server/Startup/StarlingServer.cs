@@ -29,6 +29,9 @@ public sealed class StarlingServer : IAsyncDisposable
     /// <summary>The server's dependency injection container.</summary>
     public IServiceProvider Services => _app.Services;
 
+    /// <summary>The devices and their training threads, as a text for the operator.</summary>
+    internal string Devices => Services.GetRequiredService<DeviceTrainers>().DescribeDevices();
+
     /// <summary>Starts a server and resumes its active experiments.</summary>
     /// <param name="options">The server's configuration.</param>
     /// <param name="cancellation">Cancels the startup.</param>

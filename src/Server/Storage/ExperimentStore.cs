@@ -213,6 +213,29 @@ internal sealed class ExperimentStore(IRecordStore rows)
 
     public void DeleteDetails(string id) => rows.Delete(new(id, Table.Details));
 
+    /// <summary>Reads an experiment's losses. A damaged record only restarts the count.</summary>
+    /// <exception cref="NewerVersionException">A newer version wrote the record.</exception>
+    public LossRecord ReadLosses(string id)
+    {
+        try
+        {
+            return Read<LossRecord>(GetLossKey(id)) ?? LossRecord.Empty;
+        }
+        catch (StorageException)
+        {
+            return LossRecord.Empty;
+        }
+    }
+
+    public void SetLosses(string id, LossRecord losses) => rows.Write(GetLossKey(id), Document(losses));
+
+    /// <exception cref="NewerVersionException">A newer version wrote the record, which is then kept.</exception>
+    public void DeleteLosses(string id)
+    {
+        if (ReadLosses(id) != LossRecord.Empty)
+            rows.Delete(GetLossKey(id));
+    }
+
     /// <summary>Deletes the states that a written one makes obsolete under <see cref="StateRetention"/>.</summary>
     public void Prune(RecordKey written, int start, int kept)
     {
@@ -220,6 +243,9 @@ internal sealed class ExperimentStore(IRecordStore rows)
         foreach (var round in StateRetention.ListObsolete(stored, written.Round, start, kept))
             rows.Delete(written with { Round = round });
     }
+
+    // Earlier versions ignore this owner. A new table would make them treat the experiment as a newer version's.
+    private static RecordKey GetLossKey(string id) => new(id, Table.Details, Owner: 1);
 
     private static byte[] Document<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, _json);
 

@@ -138,7 +138,7 @@ internal enum Table
     /// <summary>The message with a version of the model, while clients work on it. Its round is that of their dispatches.</summary>
     Broadcast,
 
-    /// <summary>What the page shows of an experiment that goes on, beside its curves.</summary>
+    /// <summary>The dashboard's views of an incomplete experiment for owner 0, and its <see cref="LossRecord"/> for owner 1.</summary>
     Details,
 
     /// <summary>The secure aggregation state of an uncommitted round: <see cref="SecureRecords"/>.</summary>

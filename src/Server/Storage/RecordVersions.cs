@@ -8,7 +8,11 @@ internal static class RecordVersions
 
     /// <summary>Returns whether a newer version of Starling wrote any record of an experiment.</summary>
     public static bool HasNewerRecords(this IRecordStore records, string id) => records.Tables(id).Any(
-        table => !Enum.IsDefined(table) || records.ReadPrefixes(id, table, PrefixBytes).Any(prefix => IsNewer(table, prefix)));
+        table => !Enum.IsDefined(table) || records.HasNewerRecords(id, table));
+
+    /// <summary>Returns whether a newer version wrote any of an experiment's records in one table.</summary>
+    public static bool HasNewerRecords(this IRecordStore records, string id, Table table) =>
+        records.ReadPrefixes(id, table, PrefixBytes).Any(prefix => IsNewer(table, prefix));
 
     private static bool IsNewer(Table table, byte[] prefix)
     {

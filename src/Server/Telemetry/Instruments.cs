@@ -19,6 +19,7 @@ internal sealed class Instruments
     private readonly Counter<long> _bytesDown;
     private readonly Counter<long> _dropped;
     private readonly Counter<long> _rejections;
+    private readonly Counter<long> _losses;
     private readonly Histogram<double> _roundSeconds;
 
     public Instruments(IMeterFactory meters)
@@ -30,12 +31,15 @@ internal sealed class Instruments
         _bytesDown = Meter.CreateCounter<long>("starling.download", Bytes, "Encoded bytes received in committed rounds.");
         _dropped = Meter.CreateCounter<long>("starling.dropped", null, "Clients dropped from a round.");
         _rejections = Meter.CreateCounter<long>("starling.rejections", null, "Rejected requests and messages, by reason.");
+        _losses = Meter.CreateCounter<long>("starling.silo_losses", null, "Times that an experiment lost its silo in a crash.");
         _roundSeconds = Meter.CreateHistogram<double>(
             "starling.round.duration", "s", "Duration of a round, by phase: work or evaluation.", null, _roundBuckets);
     }
 
     /// <summary>The meter, for instruments that other parts of the server add.</summary>
     public Meter Meter { get; }
+
+    public void CountLoss() => _losses.Add(1);
 
     public void Rejected(string reason) => _rejections.Add(1, new KeyValuePair<string, object?>("reason", reason));
 

@@ -107,6 +107,16 @@ internal static partial class Log
     [LoggerMessage(70, LogLevel.Warning, "Experiment {Experiment} continues on other silos. {Reason}")]
     public static partial void SiloAvoided(this ILogger log, string experiment, string reason);
 
+    [LoggerMessage(72, LogLevel.Warning, "Experiment {Experiment}: its silo crashed in round {Round} (crash {Count} in this round)")]
+    public static partial void SiloLost(this ILogger log, string experiment, int round, int count);
+
+    [LoggerMessage(73, LogLevel.Warning, "Experiment {Experiment} runs round {Round} alone, to find the cause of repeated crashes")]
+    public static partial void TrialStarted(this ILogger log, string experiment, int round);
+
+    [LoggerMessage(74, LogLevel.Warning,
+        "Experiment {Experiment} has stopped, but a client's step still occupies a core or GPU; restart this silo if it does not end")]
+    public static partial void ThreadStuck(this ILogger log, string experiment);
+
     [LoggerMessage(61, LogLevel.Information, "Experiment {Experiment} was cancelled (token id: {Token})")]
     public static partial void CancelledBy(this ILogger log, string experiment, string token);
 

@@ -16,6 +16,7 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     private ReadOnlyMemory<int> _samples;
     private (int Client, Dataset Samples, ReadOnlyMemory<int> Rows) _upper;
     private int[] _rows = [];
+    private CancellationToken _cancellation;
 
     /// <inheritdoc/>
     public int Dim => model.Layout.Dim;
@@ -136,7 +137,15 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         // A task with its own training loop asks for its batches itself.
         if (network.ReadsAhead && !model.HasOwnTraining && _data.References is { } references)
             network.Expect(ExpectedBatches.Draw(ctx, references, _samples.Span));
-        return network.RunCall(ctx, work);
+        _cancellation = ctx.Cancellation;
+        try
+        {
+            return network.RunCall(ctx, work);
+        }
+        finally
+        {
+            _cancellation = default;
+        }
     }
 
     IObjective IObjective.Narrow(double width, double scale)
@@ -216,6 +225,8 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
 
     private Dataset CountAndSelect(Batch batch, int passes, out ReadOnlySpan<int> rows)
     {
+        // A line search may never ask for its next batch, which is where other steps are cancelled.
+        _cancellation.ThrowIfCancellationRequested();
         GradientCounter.Add((long)passes * batch.Count);
         return SamplesOf(batch, out rows);
     }

@@ -21,7 +21,7 @@ public sealed class DeviceTrainersTests
             """,
             "small.yaml");
         var (onCpu, onGpu) = (ExperimentSetup.Load(experiment, ComputeTarget.Host), ExperimentSetup.Load(experiment, _gpu));
-        using var trainers = new DeviceTrainers([_gpu, _gpu]);
+        using var trainers = new DeviceTrainers([_gpu, _gpu], TimeProvider.System);
 
         Assert.Same(trainers.For(onCpu, 0), trainers.For(onCpu, 1));
         Assert.Equal((ComputeTarget.Host, Environment.ProcessorCount), (trainers.For(onCpu, 0).Target, trainers.ThreadsOf(onCpu)));

@@ -31,6 +31,8 @@ public sealed class DashboardTests : IDisposable
         Assert.Equal(HttpStatusCode.OK, (await Get(http, "/dashboard/", Basic(admin))).StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await Get(http, "/dashboard/", Basic("wrong"))).StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await Get(http, "/dashboard/", "Basic %")).StatusCode);
+        Assert.Contains("href=\"dashboard/\"", await http.GetStringAsync("/"));
+        Assert.Equal(HttpStatusCode.Forbidden, (await Get(http, "/dashboard/Trace", Basic(admin))).StatusCode);
         var counters = await (await Get(http, "/dashboard/DashboardCounters", $"Bearer {admin}")).Content.ReadAsStringAsync();
         Assert.Contains("\"totalActiveHostCount\":", counters);
     }
@@ -52,6 +54,7 @@ public sealed class DashboardTests : IDisposable
         await using var server = await RunningServer.Start(_folder.Path);
         using var http = server.Http();
 
+        Assert.DoesNotContain("href=\"dashboard/\"", await http.GetStringAsync("/"));
         Assert.Equal(HttpStatusCode.NotFound, (await Get(http, "/dashboard/", null)).StatusCode);
     }
 

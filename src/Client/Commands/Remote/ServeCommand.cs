@@ -81,6 +81,7 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         await terminal.Out.WriteLineAsync($"gRPC: {Text(server.GrpcUrl)}");
         await terminal.Out.WriteLineAsync($"HTTP: {Text(server.HttpUrl)}");
         terminal.Out.WritePath("data: ", options.Data);
+        await terminal.Out.WriteLineAsync($"devices: {server.Devices}");
         await terminal.Out.FlushAsync(cancellation);
         if (display is not null && options.LogLevel == LogLevel.Information)
             await display.FollowAsync(server, cancellation);

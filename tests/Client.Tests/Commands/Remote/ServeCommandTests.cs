@@ -27,6 +27,7 @@ public sealed class ServeCommandTests : IDisposable
         await process.WaitForExitAsync(limit.Token);
 
         Assert.Equal(("Healthy", ExitCode.Done, ExitCode.Done), (alive, listed, process.ExitCode));
+        Assert.Matches(@"\ndevices: .*cpu \(\d+ threads?\)", await process.StandardOutput.ReadToEndAsync(limit.Token));
         Assert.Equal(ExitCode.BadInput, second);
         Assert.Contains("this data directory is in use by another server", error);
     }
