@@ -16,6 +16,7 @@ x-silo: &silo
     - /app/starling
     - serve
     - --json
+    - --dashboard
     - --data=/data
     - --tokens=/run/tokens
     - --urls=https://0.0.0.0:5080,https://0.0.0.0:5081

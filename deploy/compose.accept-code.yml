@@ -16,6 +16,7 @@ x-serve: &serve
   - serve
   - --accept-code
   - --json
+  - --dashboard
   - --data=/data
   - --tokens=/run/tokens
   - --urls=https://0.0.0.0:5080,https://0.0.0.0:5081

@@ -16,6 +16,7 @@ x-serve: &serve
   - serve
   - /plugin/${STARLING_PLUGIN:?set it to the file name of your plug-in, such as net.py}
   - --json
+  - --dashboard
   - --data=/data
   - --tokens=/run/tokens
   - --urls=https://0.0.0.0:5080,https://0.0.0.0:5081
