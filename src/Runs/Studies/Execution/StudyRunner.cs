@@ -140,8 +140,8 @@ internal sealed class StudyRunner
             return _folders;
         var failed = string.Join(", ", _failedArms.Distinct().Order(StringComparer.Ordinal));
         throw new StarlingException(
-            $"The study has no table, because {failed} failed on the server. Finished runs are kept in {_folder}, and `starling compare` "
-            + "shows their results. Fix or remove what failed, and run the command again.");
+            $"The study has no table, because {failed} failed on the server. Finished runs are kept in {_folder}; for their results, "
+            + "pass the other arms' subdirectories to `starling compare`. Fix the cause, and run the same command again.");
     }
 
     private Experiment DirectOutput(PlannedRun run) =>
