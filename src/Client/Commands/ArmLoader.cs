@@ -95,7 +95,8 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
     {
         if (varied.Length > 0)
         {
-            string[] errors = [.. SweepRules.ErrorsOf(varied, [.. sources.Select(source => source.Tuned)], request.Sets, request.Seeds)];
+            var tuned = Array.ConvertAll(sources, source => source.Tuned);
+            string[] errors = [.. SweepRules.ErrorsOf(varied, tuned, request.Sets, request.Seeds, request.TuningSeeds)];
             if (errors.Length > 0)
                 throw new InputException(errors);
         }

@@ -84,6 +84,7 @@ public sealed class SweepCommandTests : IDisposable
         var values = string.Join(',', Enumerable.Range(1, 200));
 
         Assert.Contains("needs 160,000 runs, but the limit is 100,000", await RejectedAsync("--vary", $"rounds={values}", "--vary", $"no.such.key={values}"));
+        Assert.Contains("the limit is 100,000", await RejectedAsync("--vary", $"rounds={values}", "--tune", "no.such.key=1,2,3,4,5,6", "--tune-seeds", "50"));
     }
 
     [Fact]

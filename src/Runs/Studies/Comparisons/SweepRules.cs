@@ -22,9 +22,11 @@ internal static class SweepRules
     /// <param name="sets">The assignments of <c>--set</c>.</param>
     /// <param name="seeds">The number of seeds.</param>
     public static IEnumerable<string> ErrorsOf(
-        IReadOnlyList<SearchedKey> varied, IReadOnlyList<IReadOnlyList<SearchedKey>> tuned, IReadOnlyList<string> sets, int seeds)
+        IReadOnlyList<SearchedKey> varied, IReadOnlyList<IReadOnlyList<SearchedKey>> tuned, IReadOnlyList<string> sets, int seeds,
+        int tuningSeeds)
     {
-        var runs = SearchedKey.CountOf(varied) * tuned.Select(SearchedKey.CountOf).Sum(trials => seeds + (trials > 1 ? trials : 0));
+        var runsPerSetting = tuned.Select(SearchedKey.CountOf).Sum(trials => seeds + (trials > 1 ? trials * tuningSeeds : 0));
+        var runs = SearchedKey.CountOf(varied) * runsPerSetting;
         return
         [
             .. ErrorsOf([.. varied.Select(key => key.Key)]),
