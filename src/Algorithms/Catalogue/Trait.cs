@@ -41,7 +41,8 @@ public sealed class Trait
     internal static readonly Trait Clock = new("a simulated clock", AddDevices);
     internal static readonly Trait Columns = new("source csv or parquet", "use another kind, such as file");
     internal static readonly Trait FixedCount = new("a fixed number of clients per round", "use participation: { kind: uniform }");
-    internal static readonly Trait GraphUse = new("a decentralised algorithm or a random walk", "remove this section, or use one of those");
+    internal static readonly Trait GraphUse = new(
+        "a decentralised algorithm or a random walk", "remove this section (--set topology=null), or use one of those");
     internal static readonly Trait NoLocalData = new("data that only external clients hold", "use data.source: external");
     internal static readonly Trait Pairs = new("nodes that communicate in pairs", "use pairs");
     internal static readonly Trait SharedSamples = new("clients that may share samples", "use data.partition.kind: pool");

@@ -49,9 +49,10 @@ public sealed class OverrideRoutesTests(ServedFolder served) : IClassFixture<Ser
 
         var local = await RunAsync(sections, kind, "--set", set);
         var remote = await RunAsync(sections, kind, "--set", set, "--server", served.Url);
+        var submitted = await SubmitAsync(set);
 
         Assert.Empty(ListNotes(edited));
-        foreach (var run in new[] { local, remote })
+        foreach (var run in new[] { local, remote, submitted })
         {
             Assert.Equal(ReadManifest(edited).Hashes, ReadManifest(run).Hashes);
             Assert.StartsWith($"{set} ignores the file's ", Assert.Single(ListNotes(run)), StringComparison.Ordinal);
@@ -73,6 +74,14 @@ public sealed class OverrideRoutesTests(ServedFolder served) : IClassFixture<Ser
 
     private static string[] ListNotes(string run) =>
         RunFinding.ListTexts(ReadManifest(run).ListFindings().Where(finding => finding.Topic == Topics.Overrides));
+
+    private async Task<string> SubmitAsync(string set)
+    {
+        var (code, output, error) = await served.RunAsync("submit", _folder["experiment.yaml"], "--set", set, "--watch", "--quiet");
+        Assert.True(code == ExitCode.Done, error);
+        await served.RunAsync("fetch", output.Split('\n')[0].Trim(), "--out", _folder["fetched"]);
+        return Path.GetDirectoryName(Directory.GetFiles(_folder["fetched"], "manifest.json", SearchOption.AllDirectories).Single())!;
+    }
 
     private async Task<string> RunAsync(string sections, string kind, params string[] options)
     {

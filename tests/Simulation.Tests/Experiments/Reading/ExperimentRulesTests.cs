@@ -13,7 +13,7 @@ public sealed class ExperimentRulesTests
 
     [Theory]
     [InlineData("algorithm.name=gossip", "topology: missing; gossip is decentralised and needs a topology, such as { kind: ring }")]
-    [InlineData("topology.kind=ring", "topology: server uses a server, but a topology needs a decentralised algorithm or a random walk; remove this section, or use one of those")]
+    [InlineData("topology.kind=ring", "topology: server uses a server, but a topology needs a decentralised algorithm or a random walk; remove this section (--set topology=null), or use one of those")]
     [InlineData("data.train_samples=3", "data.clients: cannot partition 3 training samples across 4 clients; use at most 3")]
     [InlineData("participation={ kind: uniform, count: 5 }", "participation.count: cannot sample 5 of 4 clients; use at most 4")]
     [InlineData("participation={ kind: uniform }", "participation: give exactly one of count, fraction")]
