@@ -18,10 +18,12 @@ public sealed class DocumentsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [CommandsTheory]
     [MemberData(nameof(Pages))]
     public void Commands_Run(string page) => PageCommands.Run(page, _folder.Path);
 
+    [Long]
     [PythonCommandsTheory]
     [MemberData(nameof(PythonPages))]
     public void CommandsWithPython_Run(string page) => PageCommands.Run(page, _folder.Path);
