@@ -42,6 +42,11 @@ class Distances(nn.Linear):
     def forward(self, x):
         return self.bias - torch.cdist(x, self.weight, p=3)
 
+class Smoothed(nn.Linear):
+    def __init__(self):
+        super().__init__(3, 3)
+        self.loss = nn.CrossEntropyLoss(label_smoothing=0.1)
+
 class Logging(starling.Algorithm):
     def client(self, f, x):
         f.log(gradient_norm=7)
@@ -147,8 +152,9 @@ def test_a_missing_derivative_is_rejected_before_training(home):
     files = write_all(home, {
         "evaluating": experiment({"kind": "Evaluating", "cpu_backend": "python"}, source="Evaluating"),
         "distances": experiment({"kind": "Distances", "cpu_backend": "python"}),
+        "smoothed": experiment({"kind": "Smoothed", "cpu_backend": "native"}),
     })
     code, output = call("run", "net.py", *files, cwd=home)
     assert code == 2, output
-    for reason in "from Evaluating.evaluate", "sharpness cannot be computed for Distances":
+    for reason in "from Evaluating.evaluate", "sharpness cannot be computed for Distances", "own loss; set model.cpu_backend: python":
         assert reason in output, output
