@@ -1,5 +1,5 @@
 # time: about 2 s
-# FedAvg, the baseline for examples/fedspeed.yaml. Like FedSpeed, it weights all clients equally. See docs/core-algorithms.md.
+# FedAvg, the baseline for examples/fedspeed.yaml. Like FedSpeed, it weights all clients equally.
 name: fedavg
 seed: 1
 rounds: 100

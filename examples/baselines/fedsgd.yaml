@@ -1,5 +1,5 @@
 # time: about 1 s
-# FedSGD, the baseline for examples/quickstart.yaml: one full-batch step per round. See docs/core-algorithms.md.
+# FedSGD, the baseline for examples/quickstart.yaml: one full-batch step per round.
 name: fedsgd
 seed: 1
 rounds: 30

@@ -106,16 +106,13 @@ internal static partial class PageCommands
     // Further seeds and learning rates repeat the same work. The studies of the other pages keep theirs, except for the seeds of sweeps.
     private static string Shorten(string page, string code)
     {
-        var isCorePage = page == "docs/core-algorithms.md";
+        var isCorePage = page == CorePageTests.Page;
         if (isCorePage)
-            code = FurtherRates().Replace(code, "");
+            code = CorePageTests.Shorten(code);
         if (isCorePage || ExamplePages.Includes(page) || code.Contains("--vary", StringComparison.Ordinal))
             code = code.Replace("--seeds 5", "--seeds 1", StringComparison.Ordinal);
         return code;
     }
-
-    [GeneratedRegex(@"(?<=--tune local\.learning_rate=[\d.]+,[\d.]+)(,[\d.]+)+")]
-    private static partial Regex FurtherRates();
 
     [GeneratedRegex(@"^\./starling (serve|page)\b", RegexOptions.Multiline)]
     private static partial Regex Server();
