@@ -50,7 +50,7 @@ internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
         var runs = RunFolder.ExpandDirectory(path);
         if (runs is [var only])
             return only;
-        var plugIn = ProgramFile.Running is { } program ? $" {terminal.Error.QuotePath(program.Path)}" : "";
+        var plugIn = catalogue.Program is { } program ? $" {terminal.Error.QuotePath(program.Path)}" : "";
         var option = rounds is null ? "" : $" --rounds {rounds}";
         foreach (var run in runs.TakeLast(MaxListedRuns))
             terminal.Error.WriteCommand("  ", $"starling resume{plugIn} {terminal.Error.QuotePath(run)}{option}");
