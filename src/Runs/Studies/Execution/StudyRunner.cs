@@ -139,6 +139,8 @@ internal sealed class StudyRunner
         if (_failedArms.IsEmpty)
             return _folders;
         var failed = string.Join(", ", _failedArms.Distinct().Order(StringComparer.Ordinal));
+        if (_runs[0].Tried is { Values.Count: > 0 })
+            throw new StarlingException($"Tuning has failed for {failed} on the server. Fix the cause, and run the same command again.");
         throw new StarlingException(
             $"The study has no table, because {failed} failed on the server. Finished runs are kept in {_folder}; for their results, "
             + "pass the other arms' subdirectories to `starling compare`. Fix the cause, and run the same command again.");
