@@ -15,17 +15,11 @@ public static class StarlingTool
     {
         var catalogue = extend?.Invoke(Catalogue.BuiltIn) ?? Catalogue.BuiltIn;
         var program = ProgramFile.Restore();
-        string[] taken = [.. Lists(catalogue).SelectMany(TakenTwice)];
+        string[] taken = [.. catalogue.ListSections().SelectMany(TakenTwice)];
         return taken.Length == 0
             ? CommandLine.RunAsync(args, Terminal.OfProcess(), catalogue with { Program = program })
             : throw new InputException(taken);
     }
-
-    private static IEnumerable<(string Name, IEnumerable<Kind> Kinds)> Lists(Catalogue catalogue) =>
-        from list in typeof(Catalogue).GetProperties()
-        let kinds = list.GetValue(catalogue) as IEnumerable<Kind>
-        where kinds is not null
-        select (list.Name, kinds);
 
     private static IEnumerable<string> TakenTwice((string Name, IEnumerable<Kind> Kinds) list) =>
         from kind in list.Kinds.CountBy(kind => kind.Name)

@@ -112,6 +112,13 @@ public sealed record Catalogue
         TestMetrics.Perplexity, TestMetrics.BalancedAccuracy,
     ];
 
+    /// <summary>Returns each list of kinds, with the name of its property.</summary>
+    internal IEnumerable<(string Name, IEnumerable<Kind> Kinds)> ListSections() =>
+        from list in typeof(Catalogue).GetProperties()
+        let kinds = list.GetValue(this) as IEnumerable<Kind>
+        where kinds is not null
+        select (list.Name, kinds);
+
     /// <summary>Whether a plug-in's entry of the same name replaces this built-in one.</summary>
     internal static bool IsReplaceable(Kind kind) => Array.Exists(_replaceable, other => ReferenceEquals(other, kind));
 

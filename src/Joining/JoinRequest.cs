@@ -45,7 +45,7 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     /// <summary>If set, it receives the experiment file, and the client leaves after checking its samples.</summary>
     internal Action<string>? DryRun { get; init; }
 
-    /// <summary>Whether the client evaluates on the test samples of its Python task. The default is false.</summary>
+    /// <summary>Whether the client evaluates on the test samples of its task. The default is false.</summary>
     public bool EvaluatesTask { get; init; }
 
     /// <summary>Whether the server gets the text of exceptions, which may quote samples. By default, it gets only their type.</summary>

@@ -92,7 +92,8 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     /// <exception cref="InputException">The experiment is not allowed, or does not fit the samples or options.</exception>
     public void Prepare(Welcome welcome)
     {
-        var programHash = CompareCode(welcome.ProgramSha256);
+        var code = new CodeComparison(request, welcome);
+        var programHash = code.CompareProgram();
         var initial = Downloads.Read(welcome.Initial);
         var x0 = MemoryMarshal.Cast<byte, float>(initial.Bytes).ToArray();
         initial.Recycle();
@@ -124,6 +125,7 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         }
 
         Ready = message.CreateForTraining(_setup);
+        Ready.OtherAssemblySha256 = code.CompareAssemblies(_setup.Experiment, programHash);
         _consent.Private?.AmendReady(Ready);
         _algorithm = new ClientAlgorithm(_setup, request.Client);
     }
@@ -257,21 +259,6 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         if (IsSecure)
             return RequestFingerprint.Compute(order, [.. "secure"u8]);
         return RequestFingerprint.Compute(order, StartsRound(order) ? [] : StepBefore(order)?.Fingerprint ?? []);
-    }
-
-    // A difference is not an error, because sites may load their data differently.
-    private string CompareCode(string serverHash)
-    {
-        if (!PlugInCode.IsHash(serverHash) || request.Catalogue.Program is not { } program)
-            return "";
-        if (program.CodeHash != serverHash)
-        {
-            request.Report(
-                $"note: client {request.Client} has other code than the server. {program.Name} has SHA-256 {program.CodeHash}, but the "
-                + $"experiment's plug-in has {serverHash}. The run records this.");
-        }
-
-        return program.CodeHash;
     }
 }
 

@@ -88,7 +88,7 @@ internal sealed class SiteConsent
             return new() { Reason = Reason.Policy, Key = _forbiddenKey };
         if (Offer.Experiment.Federation.TestBed && _request.HasOwnSamples)
             return new() { Reason = Reason.OwnSamples };
-        if (!Offer.Experiment.Federation.TestBed && !_request.HasOwnSamples && !TaskSetup.IsTask(Offer.Experiment))
+        if (!Offer.Experiment.Federation.TestBed && !_request.HasOwnSamples && !TaskSetup.ProvidesSiteSamples(Offer.Experiment))
             return new() { Reason = Reason.NoSamples };
         var evaluates = _request.TestDataFile is not null || _request.EvaluatesTask;
         var concernsMasks = _request.Secure is not null || (evaluates && Offer.Experiment.SecureAggregation is not null);

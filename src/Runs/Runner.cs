@@ -55,6 +55,14 @@ public static class Runner
         this Experiment experiment, Action<RoundRecord>? each = null, CancellationToken cancellation = default) =>
         Task.Run(() => experiment.Run(each, cancellation), cancellation);
 
+    /// <summary>Runs an experiment in this process, on a background thread.</summary>
+    /// <remarks>This overload keeps <c>RunAsync(null)</c> from being confused with the one that takes a server.</remarks>
+    /// <param name="experiment">The experiment.</param>
+    /// <param name="each">Called after every round, on the thread that runs it.</param>
+    /// <example><code>var run = await experiment.RunAsync(round => Console.WriteLine(round.TestLoss));</code></example>
+    public static Task<Run> RunAsync(this Experiment experiment, Action<RoundRecord>? each) =>
+        experiment.RunAsync(each, CancellationToken.None);
+
     /// <summary>Compares runs, as <c>starling compare</c> does. Call <c>ToString()</c> on the result to get the table.</summary>
     /// <param name="runs">The runs, at least one.</param>
     /// <param name="target">

@@ -38,17 +38,31 @@ public sealed class ReferenceTests
         Assert.DoesNotContain(BuiltReferences("Algorithms"), IsForbidden);
     }
 
+    // AddModel and AddTask extend the catalogue, so their signatures are above Training. They only pass their arguments on.
     [Fact]
-    public void OnlyTraining_UsesTorchSharp() => Assert.Equal(["Training"], Repository.Projects.Where(project =>
+    public void OnlyTraining_CallsTorchSharp_AndOnlyTheCataloguesExtensionsNameItsTypes()
     {
-        using var image = new PEReader(File.OpenRead(Repository.LocateAssembly(project)));
-        var metadata = image.GetMetadataReader();
-        return metadata.AssemblyReferences.Any(reference => metadata.GetString(metadata.GetAssemblyReference(reference).Name) == "TorchSharp");
-    }));
+        Assert.Equal(["Runs", "Training"], FindProjects(metadata => metadata.AssemblyReferences.Any(one => IsTorchSharp(metadata, one))));
+        Assert.Equal(["Training"], FindProjects(metadata => metadata.MemberReferences.Any(one => IsTorchSharp(metadata, metadata.GetMemberReference(one).Parent))));
+        Assert.Single(Repository.Below("src/Runs", ".cs"), file => file.Text.Contains("TorchSharp.", StringComparison.Ordinal));
+    }
 
     [Fact]
     public void TheClock_NeedsNoTorch() =>
         Assert.DoesNotContain(Repository.Includes("Timing", "ProjectReference"), reference => reference.Contains("Training", StringComparison.Ordinal));
+
+    private static IEnumerable<string> FindProjects(Func<MetadataReader, bool> matches) => Repository.Projects.Order().Where(project =>
+    {
+        using var image = new PEReader(File.OpenRead(Repository.LocateAssembly(project)));
+        return matches(image.GetMetadataReader());
+    });
+
+    private static bool IsTorchSharp(MetadataReader metadata, EntityHandle handle) => handle.Kind switch
+    {
+        HandleKind.AssemblyReference => metadata.GetString(metadata.GetAssemblyReference((AssemblyReferenceHandle)handle).Name) == "TorchSharp",
+        HandleKind.TypeReference => IsTorchSharp(metadata, metadata.GetTypeReference((TypeReferenceHandle)handle).ResolutionScope),
+        _ => false,
+    };
 
     private static bool IsForbidden(string name) => _hostsAndTensors.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
 

@@ -31,6 +31,9 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
     /// <summary>The file, line and method of a topology, compressor or participation scheme in Python; otherwise null.</summary>
     internal string? Place { get; init; }
 
+    /// <summary>Whether it is a TorchSharp dataset, or a task that has one. Each process reads those samples for itself.</summary>
+    internal bool HasTorchDataset { get; init; }
+
     /// <summary>What a Python class uses of the API, such as <c>f.log</c>.</summary>
     internal IReadOnlyList<string> PythonFeatures { get; init; } = [];
 
@@ -88,7 +91,10 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
 public record Kind<T, TFor>(string Name, string Summary, IReadOnlyList<Option> Options, Func<OptionValues, TFor, T> Create)
     : Kind(Name, Summary, Options)
 {
-    internal override IEnumerable<Delegate> Code => [Create];
+    /// <summary>The user's functions that its factory calls, if that factory is Starling's. The default is none.</summary>
+    internal IReadOnlyList<Delegate> WrappedCode { get; init; } = [];
+
+    internal override IEnumerable<Delegate> Code => [Create, .. WrappedCode];
 }
 
 /// <summary>Extension methods for lists of kinds.</summary>

@@ -104,6 +104,15 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
         return experiments;
     }
 
+    /// <summary>Warns if a server would train the experiments with other C# code than this process has.</summary>
+    public static async Task CompareBuildsAsync(
+        IReadOnlyList<CheckedFile> files, ServerConnection server, Terminal terminal, CancellationToken cancellation)
+    {
+        var builds = BuildCheck.CreateWarning(server, terminal);
+        foreach (var file in files)
+            await builds.CompareAsync(file.Experiment, cancellation);
+    }
+
     /// <summary>Has a server read experiments that it is given later, one after another.</summary>
     /// <exception cref="InputException">It found faults; all faults of all files.</exception>
     public static async Task CheckAsync(IReadOnlyList<CheckedFile> files, ServerConnection server, CancellationToken cancellation)

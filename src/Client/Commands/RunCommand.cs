@@ -93,7 +93,8 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
 
         if (parsed.GetValue(_tune) is ["-"])
         {
-            var search = new SearchCommand(terminal, catalogue, StudyCommand.ServedBy(terminal, server), _measure.Read(parsed));
+            var remote = server is null ? null : new RemoteRuns(terminal, server, places: null);
+            var search = new SearchCommand(terminal, catalogue, remote, _measure.Read(parsed));
             var trials = Path.Combine(StudyFolder(parsed), Study.TrialFolder);
             return await ReportLeftRunsAsync(search.ExecuteAsync(names[0], sets, trials, cancellation), parsed, server);
         }
@@ -104,7 +105,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         // Load the data of several files before the first one runs, so that no fault of the last one appears hours later.
         var recent = names.Length > 1 && server is null ? new RecentSource() : null;
         var files = await Task.Run(() => CheckedFile.Load("run", names, sets, catalogue, recent), cancellation);
-        if (server is not null && files.Count > 1)
+        if (server is not null)
             await CheckAsync(files, server, cancellation);
         if (parsed.GetValue(_page) && files.Select(file => OutputOf(file).Directory).Distinct().Count() > 1)
             throw new InputException(
@@ -144,8 +145,13 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             TuningSeeds = SeedsOf(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
         };
         await using var page = parsed.GetValue(_page) ? await OpenPageAsync(folder, cancellation) : null;
-        var command = new StudyCommand(terminal, _displays, catalogue) { KeepsCheckpoints = parsed.GetValue(_keepCheckpoints) };
-        var code = await command.ExecuteAsync(parsed, request, folder, server, cancellation);
+        var command = new StudyCommand(terminal, catalogue)
+        {
+            IsQuiet = _displays.IsQuiet(parsed),
+            IsJson = _displays.IsJson(parsed),
+            KeepsCheckpoints = parsed.GetValue(_keepCheckpoints),
+        };
+        var code = await command.ExecuteAsync(request, folder, server, cancellation);
         if (page is not null)
             await StayAsync(cancellation);
         return code;
@@ -199,8 +205,12 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
     }
 
     // These are apart from the others, so that a run in this process does not load what speaks to servers.
-    private static Task CheckAsync(IReadOnlyList<CheckedFile> files, ServerConnection server, CancellationToken cancellation) =>
-        CheckedFile.CheckAsync(files, server, cancellation);
+    private async Task CheckAsync(IReadOnlyList<CheckedFile> files, ServerConnection server, CancellationToken cancellation)
+    {
+        await CheckedFile.CompareBuildsAsync(files, server, terminal, cancellation);
+        if (files.Count > 1)
+            await CheckedFile.CheckAsync(files, server, cancellation);
+    }
 
     private static async Task<int> SubmitAsync(
         CheckedFile file, ServerConnection server, RemoteWatch watch, string directory, CancellationToken cancellation) =>

@@ -17,30 +17,59 @@ internal sealed record StudyRequest(string[] Paths, string[] Sets, string[] Tune
 }
 
 /// <summary>What <c>starling run</c> does with <c>--seeds</c>: every file with every seed, then a table and a figure.</summary>
-internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalogue catalogue)
+internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
 {
+    /// <summary>The value of <c>--quiet</c>.</summary>
+    public bool IsQuiet { get; init; }
+
+    /// <summary>The value of <c>--json</c>.</summary>
+    public bool IsJson { get; init; }
+
     /// <summary>The value of <c>--keep-checkpoints</c>.</summary>
     public bool KeepsCheckpoints { get; init; }
+
+    /// <summary>Compares the server's C# code with this program's. The default, null, warns of a difference.</summary>
+    public BuildCheck? Builds { get; init; }
+
+    private bool ShowsProgress => !IsQuiet && !IsJson;
 
     /// <summary>Runs the study, or what is missing of it.</summary>
     /// <param name="request">The study.</param>
     /// <param name="folder">Its folder.</param>
     /// <param name="server">Runs it; null: this process does.</param>
     /// <returns>The exit code.</returns>
-    public async Task<int> ExecuteAsync(
-        ParseResult parsed, StudyRequest request, string folder, ServerConnection? server, CancellationToken cancellation)
+    public async Task<int> ExecuteAsync(StudyRequest request, string folder, ServerConnection? server, CancellationToken cancellation)
+    {
+        var (study, forecast) = await PrepareAsync(request, folder, server, cancellation);
+        try
+        {
+            await RunAsync(study, forecast, cancellation);
+        }
+        catch (OperationCanceledException interruption)
+        {
+            var code = Failures.Report(interruption, terminal.Error);
+            ExplainInterruption(study, isRemote: server is not null);
+            return code;
+        }
+
+        return ExitCode.Done;
+    }
+
+    /// <summary>Validates the study, finds the runs that it can keep, and prints its notes. Nothing is trained.</summary>
+    /// <exception cref="InputException">An option or experiment is invalid.</exception>
+    public async Task<(Study Study, StudyForecast Forecast)> PrepareAsync(
+        StudyRequest request, string folder, ServerConnection? server, CancellationToken cancellation)
     {
         var validator = new RunValidator(request.Seeds, cancellation) { IsRemote = server is not null, Measure = request.Measure };
         var loader = new ArmLoader(request, catalogue, StudyFile.Read(folder), validator);
-        var showsProgress = !displays.IsQuiet(parsed) && !displays.IsJson(parsed);
         Study study;
         StudyForecast forecast;
         StoredRunFindings findings;
-        using (showsProgress && terminal.IsInteractive ? new StatusArea(terminal, _ => ["Checking the runs…"]) : null)
+        using (ShowsProgress && terminal.IsInteractive ? new StatusArea(terminal, _ => ["Checking the runs…"]) : null)
         {
             var arms = await Task.Run(() => loader.Load(cancellation), cancellation);
-            var places = server is null ? null : await server.CountPlaces(cancellation);
-            study = await Task.Run(() => Plan(arms, places), cancellation);
+            var remote = server is null ? null : await ConnectAsync(server, arms, cancellation);
+            study = await Task.Run(() => Plan(request, folder, arms, loader.DescribeInvocation(), remote), cancellation);
             forecast = await Task.Run(() => study.Forecast(cancellation), cancellation);
             findings = await Task.Run(() => study.CheckStoredRuns(TimeProvider.System, cancellation), cancellation);
         }
@@ -51,43 +80,19 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             terminal.Error.WriteLine($"note: {evaluation}");
         foreach (var warning in study.Warnings.Concat(findings.Warnings))
             Warn(warning);
-        if (request.Launcher is { } launcher && displays.IsJson(parsed))
+        if (request.Launcher is { } launcher && IsJson)
             study.RoundFinished = new LauncherEvents(terminal, study, launcher.ReportsRounds).ReportRound;
-        try
-        {
-            var table = await RunAsync(study, forecast, showsProgress, displays.IsJson(parsed), cancellation);
-            ReportPackage(study.Review!, displays.IsQuiet(parsed));
-            WriteResult(parsed, table, folder, study.TableWarnings);
-        }
-        catch (OperationCanceledException interruption)
-        {
-            var code = Failures.Report(interruption, terminal.Error);
-            ExplainInterruption(study, isRemote: server is not null);
-            return code;
-        }
-
-        return ExitCode.Done;
-
-        Study Plan(PlannedArm[] arms, int? places)
-        {
-            var outputs = StudyPackage.Results.Append(StudyFile.Name).Append(StudyPackage.Name).Select(name => Path.Combine(folder, name));
-            if (arms.Any(arm => arm.Trials > 0))
-                outputs = outputs.Append(Path.Combine(folder, StudyCsv.TuningName));
-            foreach (var (i, arm) in arms.Index())
-                InputGuard.For(request.Paths[i % request.Paths.Length], arm.Experiment).Check("--out", outputs);
-            return new(folder, arms, request.Seeds, ServedBy(terminal, server, places), request.Measure)
-            {
-                Supplement = new(loader.DescribeInvocation(), arms),
-                Warn = Warn,
-                Waiting = runs => ReportWaiting(parsed, runs),
-                KeepsCheckpoints = KeepsCheckpoints,
-            };
-        }
+        return (study, forecast);
     }
 
-    /// <summary>Runs experiments on a server; null without one: this process does.</summary>
-    public static IRemoteRuns? ServedBy(Terminal terminal, ServerConnection? server, int? places = null) =>
-        server is null ? null : new RemoteRuns(terminal, server, places);
+    /// <summary>Trains the missing runs of a prepared study, and prints its result.</summary>
+    public async Task<IStudyTable> RunAsync(Study study, StudyForecast forecast, CancellationToken cancellation)
+    {
+        var table = await TrainAsync(study, forecast, cancellation);
+        ReportPackage(study.Review!);
+        WriteResult(table, study.Folder, study.TableWarnings);
+        return table;
+    }
 
     /// <summary>The lines of <c>--json</c>, one for each arm and setting.</summary>
     public static IEnumerable<object> Json(IStudyTable table) =>
@@ -98,19 +103,43 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         let line = With(result.Item.Arm.Setting, Json(result.Item.Arm, result.Item.Row, setting.Key, [.. differsIn]))
         select AddRatio(line, result.Item.Row);
 
-    private async Task<IStudyTable> RunAsync(
-        Study study, StudyForecast forecast, bool showsProgress, bool isJson, CancellationToken cancellation)
+    private async Task<IRemoteRuns> ConnectAsync(ServerConnection server, PlannedArm[] arms, CancellationToken cancellation)
     {
-        if (isJson)
+        var places = await server.CountPlaces(cancellation);
+        var builds = Builds ?? BuildCheck.CreateWarning(server, terminal);
+        foreach (var arm in arms)
+            await builds.CompareAsync(arm.Experiment, cancellation);
+        return new RemoteRuns(terminal, server, places) { Builds = builds };
+    }
+
+    private Study Plan(StudyRequest request, string folder, PlannedArm[] arms, StudyInvocation invocation, IRemoteRuns? remote)
+    {
+        var outputs = StudyPackage.Results.Append(StudyFile.Name).Append(StudyPackage.Name).Select(name => Path.Combine(folder, name));
+        if (arms.Any(arm => arm.Trials > 0))
+            outputs = outputs.Append(Path.Combine(folder, StudyCsv.TuningName));
+        foreach (var (i, arm) in arms.Index())
+            InputGuard.For(request.Paths[i % request.Paths.Length], arm.Experiment).Check("--out", outputs);
+        return new(folder, arms, request.Seeds, remote, request.Measure)
+        {
+            Supplement = new(invocation, arms),
+            Warn = Warn,
+            Waiting = ReportWaiting,
+            KeepsCheckpoints = KeepsCheckpoints,
+        };
+    }
+
+    private async Task<IStudyTable> TrainAsync(Study study, StudyForecast forecast, CancellationToken cancellation)
+    {
+        if (IsJson)
             JsonLines.Write(terminal, Json(forecast));
-        using var display = showsProgress ? OpenDisplay(study, forecast) : null;
+        using var display = ShowsProgress ? OpenDisplay(study, forecast) : null;
         return await study.RunAsync(ReportEnd, cancellation);
 
         void ReportEnd(StudyStep step)
         {
             var run = step.Run;
             var line = new { Event = "finished", run.Arm, run.Experiment.Seed, step.IsTrial, step.IsReused };
-            if (isJson)
+            if (IsJson)
                 JsonLines.Write(terminal, With(run.Setting, line));
             else
                 terminal.TryDisplay(() => display?.Ended(step));
@@ -120,26 +149,26 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     private IStudyDisplay OpenDisplay(Study study, StudyForecast forecast) =>
         terminal.IsInteractive ? new LiveStudyDisplay(terminal, study, forecast) : new StudyDisplay(terminal, study, forecast);
 
-    private void ReportWaiting(ParseResult parsed, int runs)
+    private void ReportWaiting(int runs)
     {
         var message = runs == 1 ? "waiting for 1 run of another process" : $"waiting for {runs} runs of other processes";
-        if (displays.IsJson(parsed))
+        if (IsJson)
             JsonLines.Write(terminal, new { Event = "waiting", Runs = runs, Message = message });
-        else if (!displays.IsQuiet(parsed))
+        else if (!IsQuiet)
             terminal.TryDisplay(() => terminal.Out.WriteLine(message));
     }
 
-    private void ReportPackage(PackageReview review, bool isQuiet)
+    private void ReportPackage(PackageReview review)
     {
-        if (review.Note is not null && !isQuiet)
+        if (review.Note is not null && !IsQuiet)
             terminal.Error.WriteLine($"note: {review.Note}");
         if (review.Warning is not null)
             Warn(review.Warning);
     }
 
-    private void WriteResult(ParseResult parsed, IStudyTable table, string folder, IReadOnlyList<string> warnings)
+    private void WriteResult(IStudyTable table, string folder, IReadOnlyList<string> warnings)
     {
-        if (!displays.IsQuiet(parsed) && !displays.IsJson(parsed))
+        if (ShowsProgress)
         {
             terminal.Out.Write('\n');
             new StudyEnding(terminal, table, warnings)
@@ -149,7 +178,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             return;
         }
 
-        if (displays.IsQuiet(parsed))
+        if (IsQuiet)
             terminal.Out.WriteVerbatim(folder);
         else
             JsonLines.Write(terminal, Json(table));

@@ -56,10 +56,17 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
         }
 
         experiment = experiment with { Origin = RunOrigins.WithoutGraphs(experiment.Origin) };
-        if (!ModelForServer.MayBeUnknown(experiment) || (!ModelForServer.IsInFile(experiment) && await Knows(experiment, cancellation)))
-            return new(experiment);
-        var folder = Path.Combine(_folder.FullName, $"{_number++}");
-        return new(await Task.Run(() => ModelForServer.Write(experiment, folder), cancellation));
+        if (ModelForServer.MayBeUnknown(experiment) && (ModelForServer.IsInFile(experiment) || !await Knows(experiment, cancellation)))
+        {
+            var folder = Path.Combine(_folder.FullName, $"{_number++}");
+            experiment = await Task.Run(() => ModelForServer.Write(experiment, folder), cancellation);
+        }
+
+        return new(experiment)
+        {
+            Assemblies = UserAssemblies.ListVersions(experiment),
+            SamplesHash = await Task.Run(() => SubmittedSamples.ComputeHash(experiment), cancellation),
+        };
     }
 
     private void Report(string note)

@@ -53,6 +53,7 @@ internal sealed partial class ReceivedRunWarnings
         // The server's program may be another one that shares only a library with the submitter's.
         var files = submitted.ListChanges(run.Inputs)
             .Where(change => change is { Kind: InputKind.OpenedFile } or { Kind: InputKind.Assembly, Hash: not OpenedFiles.Missing })
+            .Where(change => change.Kind != InputKind.Assembly || !BuildCheck.HasFinding(run))
             .Select(change => change.Label);
         var reported = string.Join('\n', run.Manifest.Inputs?.Warnings ?? []);
         return SetupKeys.ListDiffering(file.Text, run.Text).Concat(files)

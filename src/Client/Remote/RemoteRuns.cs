@@ -20,6 +20,9 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
 
     public int? Places => places;
 
+    /// <summary>What happens if the server has other C# code. The default is a warning.</summary>
+    public BuildCheck Builds { get; init; } = BuildCheck.CreateWarning(server, terminal);
+
     public RunNeed Assess(Experiment experiment, KnownRuns known, CancellationToken cancellation)
     {
         var check = new ReuseCheck(Load(experiment, cancellation));
@@ -112,14 +115,18 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
         return (null, new(id, experiment, setup.File, record));
     }
 
-    private RunSetup Load(Experiment experiment, CancellationToken cancellation) =>
-        ExperimentSetup.Load(SubmittedModule.AdaptAsync(experiment, server, cancellation).GetAwaiter().GetResult());
+    private RunSetup Load(Experiment experiment, CancellationToken cancellation)
+    {
+        Builds.CompareAsync(experiment, cancellation).GetAwaiter().GetResult();
+        return ExperimentSetup.Load(SubmittedModule.AdaptAsync(experiment, server, cancellation).GetAwaiter().GetResult());
+    }
 
     private StoredRun? FindEnded(ReuseCheck check, KnownRuns known)
     {
         var setup = check.Setup;
         var submitted = new SubmittedRuns(check);
-        var run = submitted.FindFetched() ?? known.ListEnded(check).FirstOrDefault(one => !submitted.IsOutdated(GetId(one)));
+        var run = submitted.FindFetched(IsSuperseded)
+            ?? known.ListEnded(check).FirstOrDefault(one => !submitted.IsOutdated(GetId(one)) && !IsSuperseded(one));
 
         // Earlier versions kept the record of a run with external clients, whose hash may differ from that on this machine.
         if (run is null && setup.HasExternalClients && new RemoteRunRecord(setup.Experiment.Output.Directory, setup).ReadId() is { } id)
@@ -127,6 +134,8 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
         if (run is not null)
             _warnings.Add(run, setup.Experiment, setup.File, submitted.Manifests.ReadInputs(GetId(run)), isKept: true);
         return run;
+
+        bool IsSuperseded(StoredRun stored) => Builds.IsSuperseded(stored, setup.Experiment);
     }
 
     private static bool IsCurrent(RunSetup setup, string id)
@@ -165,7 +174,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
         if (code == ExitCode.Diverged)
             directory = await FetchedRun.TryFetchDivergedAsync(server, display.Status, manifests.LocateRun(run.Id), cancellation);
         else if (display.Status.State == Api.State.Failed)
-            throw new RemoteRunFailedException(run.Id);
+            throw new RemoteRunFailedException(run.Id, display.Status.Message);
         else if (directory is null)
             throw new ServerException("The study was stopped; run the same command again to resume it.", code);
 

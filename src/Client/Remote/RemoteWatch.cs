@@ -28,23 +28,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
     {
         try
         {
-            using (display)
-            {
-                var over = await WatchAsync(id, cancellation);
-                var directory = root is null
-                    ? null
-                    : await FetchedRun.FetchAsync(server, over, root, display.ReportConnection, cancellation);
-                var remark = over.Message is { Length: > 0 } message ? message : null;
-                var manifest = directory is null ? null : Manifest.Read(new RunFolder(directory).Manifest);
-                display.Ended(
-                    new(directory, over.FinalHash, _seconds, remark)
-                    {
-                        Findings = manifest?.ListFindings() ?? _findings,
-                        Privacy = manifest?.Privacy,
-                    },
-                    _progress!);
-            }
-
+            await CompleteAsync(id, root, cancellation);
             return ExitCode.Done;
         }
         catch (ServerException e) when (e.Code == ExitCode.Diverged && IsPartOfStudy)
@@ -62,6 +46,25 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
                 terminal.Error.WriteCommand(
                     "The experiment continues on the server; watch it with: ", $"starling watch {id} {server.Options}");
             return code;
+        }
+    }
+
+    /// <summary>Like <see cref="FollowAsync"/>, but throws a failure. Returns the run directory, or null without a root.</summary>
+    public async Task<string?> CompleteAsync(string id, string? root, CancellationToken cancellation)
+    {
+        using (display)
+        {
+            var over = await WatchAsync(id, cancellation);
+            var directory = root is null ? null : await FetchedRun.FetchAsync(server, over, root, display.ReportConnection, cancellation);
+            var remark = over.Message is { Length: > 0 } message ? message : null;
+            var manifest = directory is null ? null : Manifest.Read(new RunFolder(directory).Manifest);
+            var end = new RunEnd(directory, over.FinalHash, _seconds, remark)
+            {
+                Findings = manifest?.ListFindings() ?? _findings,
+                Privacy = manifest?.Privacy,
+            };
+            display.Ended(end, _progress!);
+            return directory;
         }
     }
 

@@ -104,6 +104,23 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
+    /// <summary>Returns the user's .NET code on each silo. It is empty if the server is too old or cannot be asked now.</summary>
+    public async Task<IReadOnlyList<SiloBuild>> ListBuilds(CancellationToken cancellation)
+    {
+        try
+        {
+            var request = new GetPlugInRequest { WantsBuilds = true };
+            var response = await Call(
+                () => Heard(_experiments.GetPlugInAsync(request, With(cancellation)).ResponseAsync, cancellation), cancellation);
+            return response.Builds;
+        }
+        catch (StarlingException)
+        {
+            // As for the places, the first submission reports the fault.
+            return [];
+        }
+    }
+
     /// <summary>Returns whether the server trains translated modules. It is asked only once.</summary>
     public async Task<bool> ReadsGraphs(CancellationToken cancellation) =>
         _readsGraphs ??= await Call(() => GetPlugIn(cancellation), cancellation) is { ReadsGraphs: true };

@@ -5,6 +5,7 @@ namespace Starling.Client.Remote;
 internal sealed class ServerOption(bool isAsked = true)
 {
     private const string Usual = "http://127.0.0.1:5080";
+    private const string TokenVariable = "STARLING_TOKEN";
 
     private readonly Option<string?> _server = new("--server")
     {
@@ -32,6 +33,11 @@ internal sealed class ServerOption(bool isAsked = true)
         return new(addresses, Token(parsed)) { Options = $"{_server.Name} {string.Join<Uri>(',', addresses)}{token}" };
     }
 
+    /// <summary>Connects a program, with the rules and the default token of the options.</summary>
+    /// <exception cref="InputException">The address is not that of a server.</exception>
+    public static ServerConnection Connect(Uri server, string? token) =>
+        new(Parse(server.OriginalString), token ?? SharedOptions.Variable(TokenVariable));
+
     /// <summary>Whether the server and the token come from defaults or variables, so that the next command needs no options.</summary>
     public bool IsImplied(ParseResult parsed) => parsed.GetValue(_server) is null && parsed.GetValue(_token) is null;
 
@@ -41,7 +47,7 @@ internal sealed class ServerOption(bool isAsked = true)
     /// <summary>The token, or null.</summary>
     /// <exception cref="InputException">The token file cannot be read.</exception>
     public string? Token(ParseResult parsed) =>
-        parsed.GetValue(_token) is { } file ? SharedOptions.TextOf(file, "--token-file") : SharedOptions.Variable("STARLING_TOKEN");
+        parsed.GetValue(_token) is { } file ? SharedOptions.TextOf(file, "--token-file") : SharedOptions.Variable(TokenVariable);
 
     private string Text(ParseResult parsed) => parsed.GetValue(_server) ?? SharedOptions.Variable("STARLING_SERVER") ?? Usual;
 

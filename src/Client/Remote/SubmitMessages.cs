@@ -22,6 +22,8 @@ internal static class SubmitMessages
             header.OpenedFiles.Add(ListImportHashes(program));
         header.ModuleFindings.Add(file.ModuleFindings);
         header.OverrideNotes.Add(file.OverrideNotes);
+        header.Assemblies.Add(file.Assemblies?.ToDictionary() ?? []);
+        header.SamplesSha256 = file.SamplesHash ?? "";
         var archive = PackCode(program, server);
         if (archive.Length > 0)
         {

@@ -12,9 +12,10 @@ internal sealed class SubmittedRuns(ReuseCheck check)
     public bool IsOutdated(string id) => Manifests.ReadInputs(id) is { } inputs && !check.IsUnchanged(inputs);
 
     /// <summary>Returns the newest fetched run that was submitted with the current inputs, or null.</summary>
-    public StoredRun? FindFetched() => Manifests.ListIds().Where(id => !IsOutdated(id))
+    /// <param name="isSuperseded">Excludes a run that the server would now train with other code.</param>
+    public StoredRun? FindFetched(Func<StoredRun, bool> isSuperseded) => Manifests.ListIds().Where(id => !IsOutdated(id))
         .Select(id => StoredRun.Read(Manifests.LocateRun(id)))
-        .FirstOrDefault(run => run is { HasEnded: true } && HasCurrentRules(run));
+        .FirstOrDefault(run => run is { HasEnded: true } && HasCurrentRules(run) && !isSuperseded(run));
 
     /// <summary>Says what has changed since the most similar fetched run was submitted. It is empty if there is none.</summary>
     public IReadOnlyList<string> ListReasons()

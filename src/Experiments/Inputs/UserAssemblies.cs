@@ -12,12 +12,26 @@ internal static partial class UserAssemblies
     private static readonly ConditionalWeakTable<Assembly, Description> _descriptions = [];
 
     /// <summary>Returns the version of each assembly by its file name, or null if the experiment uses none.</summary>
-    public static IReadOnlyDictionary<string, string>? ListVersions(Experiment experiment)
+    public static IReadOnlyDictionary<string, string>? ListVersions(Experiment experiment) =>
+        ListVersions(experiment.Catalogue.Program, PlugInUse.SelectKinds(experiment, experiment.Catalogue));
+
+    /// <summary>The same for all components of a catalogue.</summary>
+    public static IReadOnlyDictionary<string, string>? ListVersions(Catalogue catalogue) =>
+        ListVersions(catalogue.Program, catalogue.ListSections().SelectMany(section => section.Kinds));
+
+    /// <summary>Lists the assemblies that two processes both have, in different versions. Either may have others besides.</summary>
+    public static string[] ListDiffering(IReadOnlyDictionary<string, string>? own, IReadOnlyDictionary<string, string>? other)
     {
-        var program = experiment.Catalogue.Program;
+        if (own is null || other is null)
+            return [];
+        return [.. own.Keys.Where(name => other.TryGetValue(name, out var version) && version != own[name]).Order(StringComparer.Ordinal)];
+    }
+
+    private static SortedDictionary<string, string>? ListVersions(ProgramSource? program, IEnumerable<Kind> kinds)
+    {
         if (program?.Workers is not null)
             return null;
-        var code = PlugInUse.SelectKinds(experiment, experiment.Catalogue).SelectMany(kind => kind.Code);
+        var code = kinds.SelectMany(kind => kind.Code);
         var found = code.Select(function => function.Method.Module.Assembly).Where(IsOfUser).ToHashSet();
         if (found.Count == 0)
             return null;

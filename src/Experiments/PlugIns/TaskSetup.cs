@@ -1,9 +1,16 @@
 namespace Starling.Experiments.PlugIns;
 
-/// <summary>What follows for an experiment if its model and its data are a Python task.</summary>
+/// <summary>What follows for an experiment if its model and its data are a task. Tasks are in Python, unless stated.</summary>
 internal static class TaskSetup
 {
     public static bool IsTask(Experiment experiment) => experiment.Catalogue.Models.Named(experiment.Model.Kind).IsTask;
+
+    /// <summary>Whether the model is a TorchSharp task. Unlike a Python task's, its samples are ordinary rows.</summary>
+    public static bool IsTorchTask(Experiment experiment) => experiment.Catalogue.Models.Named(experiment.Model.Kind).HasTorchDataset;
+
+    /// <summary>Whether an external client takes its samples from the task, and not from a file or from the server.</summary>
+    public static bool ProvidesSiteSamples(Experiment experiment) =>
+        IsTask(experiment) || (IsTorchTask(experiment) && !experiment.Federation.TestBed);
 
     /// <summary>Returns what a task's data source needs to know about the experiment.</summary>
     public static TaskContext CreateContext(Experiment experiment) => new(experiment.Model.Options, experiment.Data.ExternalClients)
@@ -45,8 +52,9 @@ internal static class TaskSetup
             NeedsLabels = PlugInChecks.UsesInPython(experiment, "f.label_counts"),
             ReadsOwnTest = readsTest,
         };
-        var task = new DataTask(default, new(DataFolders.Default)) { Context = context, Rules = experiment.Rules };
-        return experiment.Catalogue.Sources.Named(experiment.Model.Kind).Create(OptionValues.None, task);
+        var task = new DataTask(default, new(DataFolders.Default)) { Context = context, Rules = experiment.Rules, NeedsAllFields = true };
+        var data = experiment.Catalogue.Sources.Named(experiment.Model.Kind).Create(OptionValues.None, task);
+        return readsTest ? data : data with { Test = null };
     }
 
     /// <summary>Checks that the task can be evaluated as the experiment asks.</summary>

@@ -24,6 +24,8 @@ internal sealed class InitialState(
     {
         if (model.BufferLoader is not { } loader)
             return model;
+        if (context.InitialFile is { } path && File.Exists(path))
+            RequireKnownFormat(path);
         var state = new InitialState(model.Parameters, model.Module!.Tied, loader.Buffers, model.Buffers);
         var (given, note) = state.BuffersOf(context, model.Layout.Dim);
         if (given.Count > 0)
@@ -90,6 +92,20 @@ internal sealed class InitialState(
         }
 
         return parameters;
+    }
+
+    // The files of TorchSharp's save() have no signature.
+    private static void RequireKnownFormat(string path)
+    {
+        if (SafeTensorsReader.IsOne(path) || StateDictReader.IsOne(path))
+            return;
+        using var file = SharedFile.OpenRead(path);
+        if (FileKind.IsText(FileKind.Detect(file)))
+        {
+            throw new InputException(
+                $"model.init: {path} is not a safetensors file, an NPZ archive or a PyTorch state dict. For a file from TorchSharp's "
+                + "save(), remove this key and call load() in the module's factory.");
+        }
     }
 
     private static string List(IEnumerable<string> names) => Names.List([.. names], "in all");

@@ -40,6 +40,12 @@ public sealed partial class ResolvedFile
     /// <summary>In a submission, the findings on the code of a translated module, which a server cannot make.</summary>
     internal IReadOnlyList<string> ModuleFindings { get; init; } = [];
 
+    /// <summary>In a submission, the versions of the submitter's assemblies that the experiment uses, or null.</summary>
+    internal IReadOnlyDictionary<string, string>? Assemblies { get; init; }
+
+    /// <summary>In a submission, the hash of the submitter's TorchSharp dataset, or null.</summary>
+    internal string? SamplesHash { get; init; }
+
     /// <summary>The notes on keys that overrides have ruled out, and that the text therefore lacks.</summary>
     internal IReadOnlyList<string> OverrideNotes { get; }
 

@@ -19,15 +19,15 @@ internal sealed record SiteData(Dataset Samples)
     public (Dataset Train, Dataset? Test) Load(Experiment experiment, int? client)
     {
         var input = ExternalSource.ShapeOf(experiment.Data.Options);
-        if (TaskSetup.IsTask(experiment))
+        if (TaskSetup.ProvidesSiteSamples(experiment))
             return LoadTask(experiment, client, input.Classes);
         if (client is not null && TrainFile is null && Samples.Count == 0)
             throw new InputException("--data: missing, and the experiment is not a test bed; give this client's .npz or .csv file.");
         if (EvaluatesTask && TestFile is null)
-            throw new InputException("--evaluate: the experiment's model is not a Python task; give the test samples with --test-data.");
+            throw new InputException("--evaluate: the experiment's model is not a task; give the test samples with --test-data.");
 
         var rules = TableRules.From(experiment.Data.Options);
-        var hasClasses = experiment.Model.HasClasses;
+        var hasClasses = TaskSetup.IsTorchTask(experiment) ? input.Classes > 0 : experiment.Model.HasClasses;
         if (Reader is { IsForStatistics: true } && ExternalSource.ListColumns(experiment.Data.Options) is { } columns)
             input = input with { Features = columns.Count };
         var train = Fit("data", TrainFile is null ? Samples : Reader!.Read(TrainFile, rules, input.Image, TestFile), input, hasClasses);

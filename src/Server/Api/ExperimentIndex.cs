@@ -40,7 +40,8 @@ internal sealed class ExperimentIndex(ExperimentStore store)
         if (SubmissionOf(id) is not { } submission)
             return null;
         var status = store.Status(id);
-        if (submission is { Program: not null, ExternalClients: > 0 } && store.DescribeOtherCode(id) is [var note])
+        if (submission is { ExternalClients: > 0 } and ({ Program: not null } or { Assemblies: not null })
+            && store.DescribeOtherCode(id) is [var note])
         {
             submission = submission with { Notes = [.. submission.Notes, note] };
             status = status with { Message = $"{status.Message} {note}".Trim() };
@@ -70,8 +71,12 @@ internal sealed class ExperimentIndex(ExperimentStore store)
     // They are not part of the stored status, which external clients receive. The message of an active experiment says why it waits.
     private ExperimentInfo AddSiloWarnings(ExperimentInfo info)
     {
-        var warnings = SiloComparison.ReadInputs(store, info.Id, info.Submission).Warnings;
-        return warnings.Count == 0 ? info : AddNotes(info, warnings, extendsMessage: !info.Status.IsActive);
+        string[] warnings =
+        [
+            .. RunFinding.ListTexts(SiloComparison.CompareBuilds(store, info.Id, info.Submission)),
+            .. SiloComparison.ReadInputs(store, info.Id, info.Submission).Warnings,
+        ];
+        return warnings.Length == 0 ? info : AddNotes(info, warnings, extendsMessage: !info.Status.IsActive);
     }
 
     private static ExperimentInfo AddNotes(ExperimentInfo info, IReadOnlyList<string> notes, bool extendsMessage)

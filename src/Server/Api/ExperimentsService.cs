@@ -5,7 +5,8 @@ namespace Starling.Server.Api;
 
 /// <summary><c>starling.v1.Experiments</c> over gRPC.</summary>
 internal sealed class ExperimentsService(
-    ExperimentControl control, Submissions submissions, ExperimentDeletion deletion, RunDownloads downloads, TimeProvider time)
+    ExperimentControl control, Submissions submissions, ExperimentDeletion deletion, RunDownloads downloads, SiloBuilds builds,
+    TimeProvider time)
     : Proto.Experiments.ExperimentsBase
 {
     // Maximum time between two messages of a submission.
@@ -38,14 +39,14 @@ internal sealed class ExperimentsService(
     public override Task<SubmitAllResponse> CheckAll(IAsyncStreamReader<SubmitRequest> requestStream, ServerCallContext context) =>
         Receive(requestStream, context, MaxAtOnce, async (all, cancellation) => (await Check(all, cancellation)).Response);
 
-    public override Task<GetPlugInResponse> GetPlugIn(GetPlugInRequest request, ServerCallContext context) =>
-        Task.FromResult(new GetPlugInResponse
-        {
-            ProgramSha256 = submissions.Catalogue.Program?.CodeHash ?? "",
-            AcceptsCode = submissions.Catalogue.CodeLoader is not null,
-            ReadsGraphs = true,
-            ReadsAllGraphs = true,
-        });
+    public override async Task<GetPlugInResponse> GetPlugIn(GetPlugInRequest request, ServerCallContext context) => new()
+    {
+        ProgramSha256 = submissions.Catalogue.Program?.CodeHash ?? "",
+        AcceptsCode = submissions.Catalogue.CodeLoader is not null,
+        ReadsGraphs = true,
+        ReadsAllGraphs = true,
+        Builds = { request.WantsBuilds ? await builds.List() : [] },
+    };
 
     public override async Task<GetCapacityResponse> GetCapacity(GetCapacityRequest request, ServerCallContext context) =>
         new() { Places = (uint)await control.CountPlaces() };
@@ -193,6 +194,8 @@ internal sealed class ExperimentsService(
             all.Add(submissions.Begin(message.Header.Experiment, [.. message.Header.Attachments.Select(ProtoMapping.ToAnnounced)]));
             all[^1].PlugIn = plugIn;
             all[^1].Findings = ProtoMapping.ReadFindings(message.Header);
+            all[^1].Assemblies = ProtoMapping.ReadAssemblies(message.Header);
+            all[^1].SamplesHash = message.Header.SamplesSha256;
         }
         else if (all.Count == 0)
         {

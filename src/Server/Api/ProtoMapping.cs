@@ -16,6 +16,15 @@ internal static class ProtoMapping
         .. ReadWarnings("module_findings", Topics.PlugIn, [.. header.ModuleFindings]),
     ];
 
+    /// <exception cref="InputException">The header exceeds the limits of the protocol.</exception>
+    public static Dictionary<string, string> ReadAssemblies(SubmitHeader header)
+    {
+        const int MaxCount = 1024, MaxLength = 256;
+        if (header.Assemblies.Count > MaxCount || header.Assemblies.Any(one => one.Key.Length > MaxLength || one.Value.Length > MaxLength))
+            throw new InputException($"assemblies: send at most {MaxCount}, with names and versions of at most {MaxLength} characters.");
+        return header.Assemblies.ToDictionary();
+    }
+
     private static IEnumerable<RunFinding> ReadWarnings(string field, string topic, string[] texts)
     {
         const int MaxCount = 64, MaxLength = 4096;

@@ -1,3 +1,5 @@
+using Starling.Experiments.Inputs;
+
 namespace Starling.Server.Api;
 
 /// <summary>Validates a submitted experiment by loading it as a run would, with the plug-in that its sender expects.</summary>
@@ -98,6 +100,7 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         experiment = experiment with { Catalogue = experiment.Catalogue with { GraphWorkers = served.GraphWorkers } };
         var target = silo.Trainers.First.Target;
         SubmissionRules.Check(experiment, target);
+        SubmittedSamples.Check(experiment, files.SamplesHash);
         var device = DeviceSetup.TargetOf(experiment, target);
         var hasGpuWorkers = device.UsesWorkers;
         if (hasGpuWorkers && PlugInUse.FindProgram(experiment)?.Workers is null)

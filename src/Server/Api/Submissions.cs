@@ -1,3 +1,4 @@
+using Starling.Experiments.Inputs;
 using Starling.Experiments.Setup.Notes;
 
 namespace Starling.Server.Api;
@@ -115,6 +116,7 @@ internal sealed class Submissions(
             WorkerVersion = program?.WorkerVersion,
             ProgramArchive = archive,
             OpenedFiles = files.PlugIn?.OpenedFiles,
+            Assemblies = ListExpectedAssemblies(experiment, files),
             HasGpuWorkers = loaded.HasGpuWorkers,
             Submitter = files.Submitter,
             Sites = experiment.Federation.Sites,
@@ -129,6 +131,11 @@ internal sealed class Submissions(
             ChanceAccuracy = ChanceLevel.FindAccuracy(setup),
         };
     }
+
+    // Where the submitter has no version, the other silos are compared with this one.
+    private static Dictionary<string, string>? ListExpectedAssemblies(Experiment experiment, IncomingFiles files) =>
+        UserAssemblies.ListVersions(experiment)
+            ?.ToDictionary(own => own.Key, own => files.Assemblies.GetValueOrDefault(own.Key, own.Value));
 
     private List<string> Store(IReadOnlyList<CheckedExperiment> all)
     {
@@ -223,6 +230,12 @@ internal sealed class IncomingFiles : IDisposable
 
     /// <summary>What the sender found in the code of a module that it has translated.</summary>
     public IReadOnlyList<RunFinding> Findings { get; set; } = [];
+
+    /// <summary>The versions of the sender's .NET assemblies, by their file names.</summary>
+    public Dictionary<string, string> Assemblies { get; set; } = [];
+
+    /// <summary>The hash of the sender's TorchSharp dataset, or empty.</summary>
+    public string SamplesHash { get; set; } = "";
 
     /// <summary>The plug-in that the sender expects, or null for the server's.</summary>
     public AnnouncedPlugIn? PlugIn { get; set; }

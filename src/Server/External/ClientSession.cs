@@ -168,7 +168,7 @@ internal sealed class ClientSession : IDisposable
             throw Incoming.Violation($"A client with {ready.Samples} samples cannot take part.");
         if (ready.KernelSignature.Length > MaxSignature)
             throw Incoming.Violation($"A kernel signature may have at most {MaxSignature} characters.");
-        if (ready.ProgramSha256 != "" && !PlugInCode.IsHash(ready.ProgramSha256))
+        if (Array.Exists([ready.ProgramSha256, ready.OtherAssemblySha256], hash => hash != "" && !PlugInCode.IsHash(hash)))
             throw Incoming.Violation("The hash of a plug-in must have 64 lower-case hexadecimal digits.");
         if (Lacking(ready) is [_, ..] keys)
         {
@@ -186,8 +186,8 @@ internal sealed class ClientSession : IDisposable
 
         if (Slot.IsSecure)
             SecureReplies.Admit(Slot, ready);
-        if (Slot.HasOtherCode(ready))
-            await Task.Run(() => _services.Silo.Store.RecordOtherCode(Slot.Experiment.Id, Slot.Client, ready.ProgramSha256));
+        if (Slot.FindOtherCode(ready) is { } otherCode)
+            await Task.Run(() => _services.Silo.Store.RecordOtherCode(Slot.Experiment.Id, Slot.Client, otherCode));
         if (await Task.Run(() => SiteRegistration.Register(Slot, ready, _services.Silo.Store)) is { } note)
             Post(new() { Note = note });
         Ready = ready;

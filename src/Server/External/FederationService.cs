@@ -1,3 +1,4 @@
+using Starling.Experiments.Inputs;
 using Starling.Protos.V1;
 
 namespace Starling.Server.External;
@@ -192,6 +193,7 @@ internal sealed class FederationService(
                 HeartbeatSeconds = Gateway.HeartbeatSeconds,
                 KernelSignature = slot.Kernels,
                 ProgramSha256 = slot.ProgramHash,
+                Assemblies = { UserAssemblies.ListVersions(slot.Setup.Experiment)?.ToDictionary() ?? [] },
                 LaterKeys = { laterKeys },
                 Columns = { inputs.Columns },
                 ClassNames = { inputs.ClassNames },

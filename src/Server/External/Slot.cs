@@ -21,11 +21,16 @@ internal sealed record Slot(LoadedExperiment Experiment, int Client)
     /// <summary>Whether its updates come with masks.</summary>
     public bool IsSecure => Setup.Experiment.SecureAggregation is not null;
 
-    /// <summary>Whether a client has reported another plug-in than the experiment's.</summary>
-    public bool HasOtherCode(Protos.V1.Ready ready) => ProgramHash != "" && ready.ProgramSha256 != "" && ready.ProgramSha256 != ProgramHash;
+    /// <summary>Returns the hash of a client's plug-in or assembly if it is not the experiment's, and otherwise null.</summary>
+    public string? FindOtherCode(Protos.V1.Ready ready)
+    {
+        if (ProgramHash != "" && ready.ProgramSha256 != "" && ready.ProgramSha256 != ProgramHash)
+            return ready.ProgramSha256;
+        return ready.OtherAssemblySha256 == "" ? null : ready.OtherAssemblySha256;
+    }
 
     /// <summary>Whether a client's results may differ from those of a simulated one, because of its kernels or its code.</summary>
-    public bool MayDiffer(Protos.V1.Ready ready) => ready.KernelSignature != Kernels || HasOtherCode(ready);
+    public bool MayDiffer(Protos.V1.Ready ready) => ready.KernelSignature != Kernels || FindOtherCode(ready) is not null;
 
     /// <summary>Whether another slot is of the same client and experiment.</summary>
     public bool IsSame(Slot other) => Client == other.Client && Experiment.Id == other.Experiment.Id;

@@ -1,3 +1,5 @@
+using Starling.Experiments.Inputs;
+
 namespace Starling.Server.Placement;
 
 /// <summary>The plug-ins that a silo can run.</summary>
@@ -10,7 +12,14 @@ namespace Starling.Server.Placement;
 internal sealed record ServedCode(
     [property: Id(0)] string? CodeHash, [property: Id(1)] string? EarlierHash, [property: Id(2)] bool AcceptsCode)
 {
-    public static ServedCode From(Catalogue served) => new(served.Program?.CodeHash, served.Program?.Sha256, served.CodeLoader is not null);
+    /// <summary>The version of each of the user's assemblies. Null if there are none, and for a silo of an earlier version.</summary>
+    [Id(3)]
+    public Dictionary<string, string>? Assemblies { get; init; }
+
+    public static ServedCode From(Catalogue served) => new(served.Program?.CodeHash, served.Program?.Sha256, served.CodeLoader is not null)
+    {
+        Assemblies = UserAssemblies.ListVersions(served)?.ToDictionary(),
+    };
 
     /// <summary>Whether the silo is known to have an experiment's code. For an earlier version's, only loading it can tell.</summary>
     public bool CanRun(Submission submission) =>

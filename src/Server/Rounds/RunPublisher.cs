@@ -70,6 +70,7 @@ internal static class RunPublisher
     // Returns what only the server knows.
     private static RunFinding[] ListFindings(ExperimentStore store, CommittedRun run, Submission? submission) =>
     [
+        .. SiloComparison.CompareBuilds(store, run.Experiment.Id, submission),
         .. submission?.Findings ?? [],
         .. RunFinding.CreateAll(Severities.Warning, "other_code", store.DescribeOtherCode(run.Experiment.Id)),
         .. run.Experiment.Setup.HasExternalClients ? run.Experiment.Sites.ListStatisticsFindings() : [],

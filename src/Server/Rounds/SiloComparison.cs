@@ -1,3 +1,5 @@
+using Starling.Experiments.Inputs;
+
 namespace Starling.Server.Rounds;
 
 /// <summary>Compares the reports of an experiment's silos with its submission and with each other.</summary>
@@ -8,6 +10,21 @@ internal static class SiloComparison
     /// <summary>Reads the stored reports of an experiment, and compares them.</summary>
     public static SiloInputs ReadInputs(ExperimentStore store, string id, Submission? submission) =>
         Compare(SiloReport.ReadAll(store.Records, id), submission?.OpenedFiles);
+
+    /// <summary>Returns a finding if silos have loaded an experiment with other C# code than it was submitted with.</summary>
+    public static RunFinding[] CompareBuilds(ExperimentStore store, string id, Submission? submission)
+    {
+        if (submission?.Assemblies is null)
+            return [];
+        var reports = Array.FindAll(SiloReport.ReadAll(store.Records, id), report => report.DifferingAssemblies is not null);
+        if (reports.Length == 0)
+            return [];
+        var assemblies = RunInput.JoinLabels(reports.SelectMany(report => report.DifferingAssemblies!).Order(StringComparer.Ordinal));
+        var silos = NameSilos(reports.Select(report => report.Silo).Order(StringComparer.Ordinal));
+        var text = $"The code of {assemblies} on {silos} differs from that at submission, so the result may be that of other code. "
+            + "Restart the server with the submitted build, and run the experiment again.";
+        return [new(Severities.Misleading, Topics.OtherBuild, text)];
+    }
 
     /// <summary>Merges reports, and describes their differences. The order of the reports has no effect.</summary>
     /// <param name="submitted">The hashes of the files that the submitter's import has read, or null.</param>

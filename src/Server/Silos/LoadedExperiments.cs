@@ -7,7 +7,7 @@ namespace Starling.Server.Silos;
 /// <param name="silo">This silo's name for messages.</param>
 internal sealed class LoadedExperiments(
     ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, PlugInCache plugIns, WriteGate gate, string silo,
-    CancellationToken stopping)
+    CancellationToken stopping, ILogger? log = null)
 {
     private readonly ConcurrentDictionary<(string Id, string Device), Entry> _loaded = [];
     private readonly StoredPlugIns _code = new(catalogue, plugIns);
@@ -70,7 +70,7 @@ internal sealed class LoadedExperiments(
         var submission = store.Submission(id)!;
         var home = Path.Combine(folder, ExperimentId.Require(id));
         CopyInputs(id, submission, home);
-        var reporter = new SiloReporter(store, id, silo);
+        var reporter = new SiloReporter(store, id, silo, log);
         var components = _code.Open(submission, home, reporter, () => Forget(id), forgotten);
         var experiment = ExperimentFile.ParseStored(submission.Text, home, components);
         experiment = RecordedKeys.Restore(experiment, submission.Resolved);

@@ -1,10 +1,11 @@
+using Starling.Experiments.Inputs;
 using Starling.Runs.Keys;
 
 namespace Starling.Server.Silos;
 
 /// <summary>Keeps the <see cref="SiloReport"/> of one loaded experiment up to date. Thread-safe.</summary>
 /// <param name="silo">This silo's name for messages.</param>
-internal sealed class SiloReporter(ExperimentStore store, string id, string silo)
+internal sealed class SiloReporter(ExperimentStore store, string id, string silo, ILogger? log)
 {
     private readonly Lock _lock = new();
     private OpenedFiles? _opened;
@@ -12,16 +13,19 @@ internal sealed class SiloReporter(ExperimentStore store, string id, string silo
     private RecordKey? _key;
     private bool _isOutdated;
 
-    /// <summary>Stores the report once the experiment is loaded. Without Python and without a differing key, there is none.</summary>
+    /// <summary>Stores the report once the experiment is loaded. Without Python and without a difference, there is none.</summary>
     public void ReportSetup(Submission submission, RunSetup setup)
     {
         var keys = SetupKeys.ListDiffering(submission.Resolved, setup.File.Text);
         var signature = setup.File.NeedsProgram ? setup.File.Program?.PythonSignature : null;
-        if (keys.Count == 0 && signature is null)
+        var assemblies = UserAssemblies.ListDiffering(UserAssemblies.ListVersions(setup.Experiment), submission.Assemblies);
+        if (keys.Count == 0 && signature is null && assemblies.Length == 0)
             return;
+        foreach (var assembly in assemblies)
+            log?.OtherBuild(id, assembly);
         lock (_lock)
         {
-            _report = new(silo, keys, signature, Files: null);
+            _report = new(silo, keys, signature, Files: null) { DifferingAssemblies = assemblies.Length > 0 ? assemblies : null };
             _isOutdated = true;
             Save();
         }

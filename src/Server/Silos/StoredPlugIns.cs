@@ -4,7 +4,8 @@ namespace Starling.Server.Silos;
 /// <param name="served">The server's catalogue.</param>
 internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
 {
-    public ServedCode Code => ServedCode.From(served);
+    // The assemblies are hashed at the start, because a rebuild may replace their files.
+    public ServedCode Code { get; } = ServedCode.From(served);
 
     /// <summary>Returns the catalogue of an experiment.</summary>
     /// <param name="home">The directory that contains its <c>inputs</c>.</param>

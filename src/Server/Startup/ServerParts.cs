@@ -55,6 +55,7 @@ internal static class ServerParts
         services.AddSingleton<RunDownloads>();
         services.AddHostedService(provider => provider.GetRequiredService<DiskCleaner>());
         services.AddSingleton<Submissions>();
+        services.AddSingleton<SiloBuilds>();
         services.AddSingleton<IRunSource, ServerRuns>();
         services.AddSingleton<RoundGauges>();
         services.AddSingleton<ExperimentCensus>();

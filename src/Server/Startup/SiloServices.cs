@@ -47,7 +47,8 @@ internal static class SiloServices
         services.AddSingleton(provider => new LoadedExperiments(
             provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), Path.Combine(folder, "inputs"),
             catalogue ?? Catalogue.BuiltIn, provider.GetRequiredService<PlugInCache>(), provider.GetRequiredService<WriteGate>(),
-            NameSilo(provider), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
+            NameSilo(provider), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
+            provider.GetRequiredService<ILogger<LoadedExperiments>>()));
         services.AddSingleton(provider => new DeviceTrainers(
             DeviceSetup.OfServer(devices, catalogue ?? Catalogue.BuiltIn), provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));

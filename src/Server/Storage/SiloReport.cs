@@ -11,6 +11,10 @@ internal sealed record SiloReport(
     // Earlier silos refuse to delete, clean up or roll back an experiment with an unknown table, but ignore an unknown owner.
     private const int Owner = 1;
 
+    /// <summary>Its assemblies that differ from those of the submission, or null. Earlier versions ignore them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? DifferingAssemblies { get; init; }
+
     /// <summary>Reads the reports of an experiment. No result depends on them, so one that cannot be read is left out.</summary>
     public static SiloReport[] ReadAll(IRecordStore records, string id) =>
         [.. records.Rounds(id, Table.OtherKernels, Owner).Select(number => Read(records, CreateKey(id, number))).OfType<SiloReport>()];

@@ -40,6 +40,10 @@ internal sealed partial record Submission(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? OpenedFiles { get; init; }
 
+    /// <summary>The versions of the user's .NET assemblies that its silos should have, or null. Earlier versions ignore them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Assemblies { get; init; }
+
     /// <summary>The version of the behaviour of that plug-in's Python workers. Null for version 2, and without such workers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WorkerVersion { get; init; }

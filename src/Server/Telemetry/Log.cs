@@ -117,6 +117,10 @@ internal static partial class Log
         "Experiment {Experiment} has stopped, but a client's step still occupies a core or GPU; restart this silo if it does not end")]
     public static partial void ThreadStuck(this ILogger log, string experiment);
 
+    [LoggerMessage(75, LogLevel.Warning,
+        "Experiment {Experiment} was submitted with another build of {Assembly} than this silo has; restart the silo with that build")]
+    public static partial void OtherBuild(this ILogger log, string experiment, string assembly);
+
     [LoggerMessage(61, LogLevel.Information, "Experiment {Experiment} was cancelled (token id: {Token})")]
     public static partial void CancelledBy(this ILogger log, string experiment, string token);
 

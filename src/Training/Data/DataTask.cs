@@ -48,6 +48,9 @@ public sealed record DataTask(RandomKey Key, DataStore Store)
     /// <summary>Returns the samples to which categories and means are fitted, given the partitioned data.</summary>
     internal Func<FederatedData, int[]> SelectTrainingRows { get; init; } = data => data.TrainingRows();
 
+    /// <summary>Whether the model is a TorchSharp task, whose rows hold all fields of a sample.</summary>
+    internal bool NeedsAllFields { get; init; }
+
     /// <summary>What a Python task needs to create its samples.</summary>
     internal TaskContext? Context { get; init; }
 

@@ -165,11 +165,6 @@ public sealed record ModelKind(
     /// <summary>Whether it accepts <c>model.buffers</c>. The default is false.</summary>
     internal bool HasBuffers { get; init; }
 
-    /// <summary>The user's functions that its factory calls, if that factory is Starling's. The default is none.</summary>
-    internal IReadOnlyList<Delegate> WrappedCode { get; init; } = [];
-
-    internal override IEnumerable<Delegate> Code => [Create, .. WrappedCode];
-
     /// <summary>Whether vectors stay in host memory regardless of <c>device</c>. The default is false.</summary>
     internal bool StaysOnHost { get; init; }
 

@@ -12,7 +12,9 @@ internal static partial class TorchRuntime
     {
         // MKL's setting holds only before its first product.
         var mkl = Mkl.Shared is { } library ? $", {library.Signature}" : "";
-        UseOneThread();
+        if (Libtorch.Fault is { } fault)
+            throw new InputException($"model.kind: this model requires torch, but {fault}");
+        torch.set_num_threads(1);
         if (OperatingSystem.IsLinux())
             KeepMemory();
         return $"{Version.Parse(torch.__version__).ToString(3)} (TorchSharp {typeof(torch).Assembly.GetName().Version!.ToString(3)}{mkl})";
@@ -23,7 +25,21 @@ internal static partial class TorchRuntime
 
     /// <summary>Loads libtorch and sets it up, once. Must come before anything is computed by it.</summary>
     /// <exception cref="InputException">It is not there.</exception>
-    public static void Prepare() => _ = _signature.Value;
+    public static void Prepare()
+    {
+        _ = _signature.Value;
+        UseOneThread();
+    }
+
+    /// <summary>
+    /// Limits libtorch to the calling thread. Sums depend on the number of threads, which the host program may have changed, and of which
+    /// each thread keeps its own copy.
+    /// </summary>
+    public static void UseOneThread()
+    {
+        if (torch.get_num_threads() != 1)
+            torch.set_num_threads(1);
+    }
 
     /// <summary>
     /// Has TorchScript computed as it is written. Else torch rewrites a module once it has seen it run, and a thread that has run it more
@@ -37,14 +53,6 @@ internal static partial class TorchRuntime
                 "model.kind: torchscript is supported only on Linux and Windows x64, where its results do not depend on the number of "
                 + "threads.");
         *((delegate* unmanaged<bool*>)function)() = false;
-    }
-
-    // Clients train side by side, one thread each; and sums depend on the number of threads.
-    private static void UseOneThread()
-    {
-        if (Libtorch.Fault is { } fault)
-            throw new InputException($"model.kind: this model requires torch, but {fault}");
-        torch.set_num_threads(1);
     }
 
     // A step takes and frees the same large blocks as the last one. Given back to the system, they come again as pages to be zeroed, which

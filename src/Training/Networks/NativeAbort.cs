@@ -33,6 +33,7 @@ internal static unsafe class NativeAbort
             _failTrial = result.SetException;
             try
             {
+                TorchRuntime.UseOneThread();
                 result.SetResult(trial());
             }
             catch (Exception e)

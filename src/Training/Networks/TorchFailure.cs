@@ -17,15 +17,21 @@ internal static class TorchFailure
         new(Describe(step, failure.Message, new StackTrace(failure, fNeedFileInfo: true)), failure);
 
     /// <summary>Returns the message of <see cref="Wrap"/> for an error's text and stack.</summary>
-    public static string Describe(string step, string error, StackTrace stack)
-    {
-        var frame = Array.Find(stack.GetFrames(), IsOfUser);
-        var place = frame is null ? "" : $" at {frame.GetFileName()}:{frame.GetFileLineNumber()}";
-        return $"model: {step} failed{place}: {ShortenError(error)}. Check the model's code and its inputs.";
-    }
+    public static string Describe(string step, string error, StackTrace stack) =>
+        $"model: {step} failed{DescribeCause(error, stack)}. Check the model's code and its inputs.";
+
+    /// <summary>Returns " at FILE:LINE: reason", or ": reason" if the user's line is not known.</summary>
+    public static string DescribeCause(Exception failure) => DescribeCause(failure.Message, new(failure, fNeedFileInfo: true));
 
     /// <summary>Returns libtorch's message without its C++ frames.</summary>
     public static string GetReason(Exception failure) => ShortenError(failure.Message);
+
+    private static string DescribeCause(string error, StackTrace stack)
+    {
+        var frame = Array.Find(stack.GetFrames(), IsOfUser);
+        var place = frame is null ? "" : $" at {frame.GetFileName()}:{frame.GetFileLineNumber()}";
+        return $"{place}: {ShortenError(error)}";
+    }
 
     private static string ShortenError(string error)
     {

@@ -243,6 +243,7 @@ internal sealed class TorchNetwork : IHessianNetwork, IDisposable
     // Each pass starts here, in evaluation mode.
     private void Take(Vector x)
     {
+        TorchRuntime.UseOneThread();
         _model.Modes?.StartEvaluation();
         using var quiet = no_grad();
         if (x.Storage is TorchStorage storage)

@@ -74,7 +74,12 @@ internal static class ModuleArchitecture
         var parameters = module.named_parameters().Select(pair => (pair.name, (Tensor)pair.parameter));
         var (layout, initial) = ModuleLayout.Describe(parameters.Concat(changing));
         SafeTensor[] constants = [.. buffers[false].Select(pair => StateDict.Export(pair.name, pair.buffer))];
-        return task.ByTorch(layout, initial, device => new ModuleReplica(definition, traits, device).CreateModel()) with
+        var model = task.ByTorch(layout, initial, device => new ModuleReplica(definition, traits, device).CreateModel());
+
+        // The inputs of a task include its targets, and its outputs are losses.
+        if (definition.TaskLoss is not null)
+            model = model with { HasInputGradients = false, Layers = [] };
+        return model with
         {
             Buffers = [.. changing.Select(pair => new ChangingBuffer(pair.name, !pair.buffer.is_floating_point(), IsSaved: true))],
             HasBatchNorm = traits.HasBatchNorm,

@@ -1,3 +1,4 @@
+using TorchSharp;
 using static TorchSharp.torch;
 
 namespace Starling.Training.TorchModules;
@@ -5,33 +6,69 @@ namespace Starling.Training.TorchModules;
 /// <summary>A user's module in one experiment. It calls the user's code, and checks what that returns.</summary>
 internal sealed record ModuleDefinition(
     string Name,
-    Func<OptionValues, ModelTask, nn.Module<Tensor, Tensor>> Factory,
+    Func<OptionValues, ModelTask, nn.Module> Factory,
     Func<Tensor, Tensor, Tensor>? Loss,
     OptionValues Options,
     ModelTask Task)
 {
+    private const string DisposedRemedy =
+        "A tensor was used after its disposal. Starling disposes of those that a pass creates, so create lasting ones in the constructor. "
+        + "On a GPU, a buffer must also have the name of its field";
+
     public ModuleCheck Check { get; } = new($"model: {Name}");
 
     /// <summary>The buffers of <c>model.init</c>, which replace those of the constructor.</summary>
     public IReadOnlyList<SafeTensor> InitialBuffers { get; init; } = [];
 
+    /// <summary>The loss of a task, or null if the module maps one tensor to another.</summary>
+    public TaskLoss? TaskLoss { get; init; }
+
     /// <summary>Creates an instance under the experiment's seed.</summary>
-    public nn.Module<Tensor, Tensor> CreateModule()
+    public nn.Module CreateModule()
     {
         var module = TorchGenerator.RunSeeded(Task.Context.Seed, CPU, () => RunUserCode("the factory", () => Factory(Options, Task)));
         StateDict.Load(module, InitialBuffers);
         return module;
     }
 
+    /// <summary>Creates an instance, and moves it to a device.</summary>
+    /// <exception cref="InputException">TorchSharp cannot move it.</exception>
+    public nn.Module CreateModule(Device device)
+    {
+        var module = CreateModule();
+        var tied = StateDict.ListTied(module);
+        try
+        {
+            return RunUserCode($"the move to {device}", () => module.to(device));
+        }
+        catch (StarlingException e) when (tied is [var (name, original), ..] && IsUseAfterDisposal(e.InnerException))
+        {
+            throw Check.Reject(
+                $"'{name}' and '{original}' are tied, and TorchSharp cannot move tied weights to {device}",
+                "register the weight once and pass it to functional.linear(), or set device: cpu");
+        }
+    }
+
+    /// <summary>Returns the rows on which the module is tried, shape (n, features).</summary>
+    public Tensor CreateTrialRows() =>
+        TaskLoss is null ? ModuleInputs.CreateTrialRows(Task.Input) : tensor(TaskLoss.TrialRows).view(ModuleInputs.TrialSamples, -1);
+
     /// <summary>Returns the outputs, shape (n, outputs), for rows of shape (n, features).</summary>
-    public Tensor ComputeOutputs(nn.Module<Tensor, Tensor> module, Tensor rows)
+    public Tensor ComputeOutputs(nn.Module module, Tensor rows)
     {
         // Evaluation needs gradients too, because of the LSTM fault that TorchNetwork.Evaluate describes.
         using var gradients = enable_grad(true);
+        if (TaskLoss is { } task)
+        {
+            var losses = RunUserCode("the loss", () => task.Compute(module, task.Fields.Unpack(rows)));
+            CheckLosses(losses, rows.shape[0]);
+            return losses.to_type(float32).unsqueeze(1);
+        }
+
         var inputs = ModuleInputs.Shape(rows, Task.Input);
 
         // The module may change its inputs in place.
-        var outputs = RunUserCode("the forward pass", () => module.call(inputs.clone()));
+        var outputs = RunUserCode("the forward pass", () => ((nn.Module<Tensor, Tensor>)module).call(inputs.clone()));
         Check.CheckOutputs(inputs, outputs, Task.Outputs);
         return outputs;
     }
@@ -39,10 +76,19 @@ internal sealed record ModuleDefinition(
     /// <summary>Returns the custom loss of each sample, shape (n).</summary>
     public Tensor ComputeLosses(Tensor outputs, Tensor labels)
     {
-        var count = labels.shape[0];
         var losses = RunUserCode("the loss", () => Loss!(outputs.clone(), labels.clone()));
+        CheckLosses(losses, labels.shape[0]);
+        return losses;
+    }
+
+    // TorchSharp has no exception type for this.
+    private static bool IsUseAfterDisposal(Exception? failure) =>
+        failure is InvalidOperationException && failure.Message.Contains("empty handle", StringComparison.Ordinal);
+
+    private void CheckLosses(Tensor losses, long count)
+    {
         if (losses.shape is [var length] && length == count)
-            return losses;
+            return;
         throw Check.Reject(
             $"the loss of {count} samples has shape ({string.Join(", ", losses.shape)})",
             $"return one value per sample, shape ({count}), for example with reduction: Reduction.None");
@@ -53,6 +99,10 @@ internal sealed record ModuleDefinition(
         try
         {
             return NativeAbort.RunStep($"{step} of {Name}", code) ?? throw Check.Reject($"{step} returned null", "return its result");
+        }
+        catch (Exception e) when (IsUseAfterDisposal(e))
+        {
+            throw new StarlingException($"model: {step} of {Name} failed{TorchFailure.DescribeCause(e)}. {DisposedRemedy}.", e);
         }
         catch (Exception e) when (TorchFailure.IsOfModel(e))
         {

@@ -1,5 +1,4 @@
 using Starling.Training.Graphs;
-using TorchSharp;
 using TorchSharp.Modules;
 using static TorchSharp.torch;
 
@@ -11,7 +10,7 @@ internal sealed class ModuleReplica : ITrainingModes, IDisposable
     private readonly ModuleDefinition _definition;
     private readonly ModuleTraits _traits;
     private readonly Device _device;
-    private readonly nn.Module<Tensor, Tensor> _module;
+    private readonly nn.Module _module;
     private readonly Tensor[] _parameters;
     private readonly BufferCopy[] _changing;
     private readonly BufferCopy[] _constants;
@@ -25,7 +24,7 @@ internal sealed class ModuleReplica : ITrainingModes, IDisposable
         _definition = definition;
         _traits = traits;
         _device = device;
-        _module = definition.CreateModule().to(device);
+        _module = definition.CreateModule(device);
         _batchNorm = GraphModel.CreateMode(definition.Task);
         _norms = [.. _module.modules().Append(_module).OfType<NormBase>().Select(layer => (layer, layer.momentum))];
 

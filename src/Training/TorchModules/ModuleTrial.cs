@@ -16,9 +16,9 @@ internal sealed record ModuleTraits(bool IsRandomInTraining, bool IsRandomInEval
     public required IReadOnlyList<string> Findings { get; init; }
 }
 
-/// <summary>Evaluates and trains a module on a few invented samples, on the CPU.</summary>
+/// <summary>Evaluates and trains a module on a few samples, on the CPU.</summary>
 /// <param name="module">An instance that the trial may change.</param>
-internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module<Tensor, Tensor> module)
+internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module module)
 {
     private readonly List<string> _findings = [];
 
@@ -48,7 +48,7 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module<Tensor,
     private (Tensor Outputs, bool IsRandom) RunPass(SafeTensor[] buffers, bool isTraining, int samples = ModuleInputs.TrialSamples)
     {
         module.train(isTraining);
-        var rows = ModuleInputs.CreateTrialRows(definition.Task.Input).narrow(0, -samples, samples);
+        var rows = definition.CreateTrialRows().narrow(0, -samples, samples);
         var isRandom = false;
         var outputs = GuardedPass.Run(() =>
         {

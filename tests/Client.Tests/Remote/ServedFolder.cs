@@ -20,16 +20,10 @@ public sealed class ServedFolder : IAsyncLifetime
     /// <summary>What the server's experiments may name. Set it before the server starts.</summary>
     internal Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
 
-    public async Task InitializeAsync() => _server = await StarlingServer.StartAsync(new()
-    {
-        Catalogue = Catalogue,
-        Data = Data,
-        GrpcUrl = new("http://127.0.0.1:0"),
-        HttpUrl = new("http://127.0.0.1:0"),
-        Devices = "cpu",
-        LogLevel = LogLevel.None,
-        ReplaceServices = Hold.AddToServices,
-    });
+    /// <summary>The gRPC port. Set it to keep the address after <see cref="RestartAsync"/>.</summary>
+    internal int Port { get; init; }
+
+    public Task InitializeAsync() => StartAsync(Catalogue);
 
     public async Task DisposeAsync()
     {
@@ -50,6 +44,23 @@ public sealed class ServedFolder : IAsyncLifetime
 
     /// <summary>Starts a command on the server, whose output is looked at while it runs.</summary>
     internal RunningCommand Start(params string[] args) => new(In($"{Guid.NewGuid()}.txt"), [.. args, "--server", Url]);
+
+    internal async Task RestartAsync(Catalogue catalogue)
+    {
+        await _server.DisposeAsync();
+        await StartAsync(catalogue);
+    }
+
+    private async Task StartAsync(Catalogue catalogue) => _server = await StarlingServer.StartAsync(new()
+    {
+        Catalogue = catalogue,
+        Data = Data,
+        GrpcUrl = new($"http://127.0.0.1:{Port}"),
+        HttpUrl = new("http://127.0.0.1:0"),
+        Devices = "cpu",
+        LogLevel = LogLevel.None,
+        ReplaceServices = Hold.AddToServices,
+    });
 
     /// <summary>A command that runs.</summary>
     internal sealed class RunningCommand

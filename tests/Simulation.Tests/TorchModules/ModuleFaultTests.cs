@@ -1,3 +1,4 @@
+using Starling.Training.Natives;
 using static Starling.Simulation.Tests.TorchModules.TestModule;
 using static TorchSharp.torch;
 using static TorchSharp.torch.nn;
@@ -20,6 +21,7 @@ public sealed class ModuleFaultTests : IDisposable
         ["the same module or layer twice"] = CreateKind(() => _instance.Value),
         ["share 'buffer'"] = CreateKind(() => CreateWithBuffer(_tensor.Value, (y, _) => y)),
         ["'buffer' differs between two instances"] = CreateKind(() => CreateWithBuffer(tensor(++_calls), (y, _) => y)),
+        ["create lasting ones in the constructor"] = CreateKind(() => CreateCaching()),
         ["the factory returned null"] = CreateKind(() => null!),
         ["parameters that are not registered"] = CreateKind(() => CreateLinear(Linear(10, 10).call)),
         ["the loss of 8 samples has shape ()"] = CreateKind(() => CreateCnn(), (y, labels) => F.cross_entropy(y, labels)),
@@ -102,6 +104,23 @@ public sealed class ModuleFaultTests : IDisposable
         var kind = CreateKind(() => CreateCnn(), (y, labels) => F.cross_entropy(y, labels, reduction: nn.Reduction.None));
 
         Assert.Contains("has its own loss", Assert.Throws<InputException>(() => Parse(kind, _folder, "model.class_weights=balanced").Run()).Message);
+    }
+
+    [Fact]
+    public void AFileOfTorchSharp_AsTheInitialModel_NamesTheFactory()
+    {
+        TorchRuntime.Prepare();
+        using var saved = TorchGenerator.RunExclusively(() => CreateCnn());
+        saved.save(_folder["mine.dat"]);
+        var experiment = Parse(CreateKind(() => CreateCnn()), _folder, $"model.init={{ path: {_folder["mine.dat"]} }}");
+
+        Assert.Contains("call load() in the module's factory", Assert.Throws<InputException>(() => experiment.Run()).Message);
+    }
+
+    private static TestModule CreateCaching()
+    {
+        Tensor? mask = null;
+        return CreateLinear(y => y * (mask ??= ones(10)));
     }
 
     private static ModelKind CreateFunction(ForwardPass forward) =>

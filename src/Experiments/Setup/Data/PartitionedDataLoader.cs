@@ -86,6 +86,7 @@ internal static class PartitionedDataLoader
             Rules = rules,
             Recent = experiment.Recent,
             Context = TaskSetup.CreateContext(experiment),
+            NeedsAllFields = TaskSetup.IsTorchTask(experiment),
         };
         return DataLoader.Load(catalogue.Sources.Named(section.Source), section.Options, task);
     }

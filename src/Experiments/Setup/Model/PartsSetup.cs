@@ -64,7 +64,7 @@ internal static class PartsSetup
             yield return "model.parts: the section is empty; set shared, personal, frozen or adapters, or remove it";
         if (experiment.Bilevel is not null)
             yield return $"model.parts: bilevel splits the parameters itself; {remedy}";
-        if (experiment.Catalogue.Models.Named(experiment.Model.Kind).HasOwnLoss)
+        if (experiment.Catalogue.Models.Named(experiment.Model.Kind) is { HasOwnLoss: true, HasTorchDataset: false })
             yield return $"model.parts: a {experiment.Model.Kind} model has a built-in loss and is trained as a whole; remove parts";
         if (algorithm.HasWholeModel)
             yield return $"model.parts: the clients of {algorithm.Name} work on the whole module; {remedy}";

@@ -34,4 +34,8 @@ internal interface IRemoteRunObserver : IRunObserver
 }
 
 /// <summary>A run has failed on the server, and its reason has been reported. The server can still train the other arms.</summary>
-internal sealed class RemoteRunFailedException(string id) : StarlingException($"Experiment {id} has failed on the server.");
+internal sealed class RemoteRunFailedException(string id, string reason) : StarlingException($"Experiment {id} has failed on the server.")
+{
+    /// <summary>The server's message.</summary>
+    public string Reason => reason;
+}

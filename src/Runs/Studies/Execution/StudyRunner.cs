@@ -37,7 +37,7 @@ internal sealed class StudyRunner
     private readonly SemaphoreSlim _localTurns;
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<int, Counter> _running = new();
-    private readonly ConcurrentBag<string> _failedArms = [];
+    private readonly FailedArms _failedArms = new();
     private long _roundsDone;
     private long _roundsRun;
 
@@ -136,14 +136,8 @@ internal sealed class StudyRunner
         await Task.WhenAll(Enumerable.Range(0, Places).Select(_ => Task.Factory.StartNew(
             () => Work(queue, ended, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
         cancellation.ThrowIfCancellationRequested();
-        if (_failedArms.IsEmpty)
-            return _folders;
-        var failed = string.Join(", ", _failedArms.Distinct().Order(StringComparer.Ordinal));
-        if (_runs[0].Tried is { Values.Count: > 0 })
-            throw new StarlingException($"Tuning has failed for {failed} on the server. Fix the cause, and run the same command again.");
-        throw new StarlingException(
-            $"The study has no table, because {failed} failed on the server. Finished runs are kept in {_folder}; for their results, "
-            + "pass the other arms' subdirectories to `starling compare`. Fix the cause, and run the same command again.");
+        _failedArms.ThrowIfAny(_folder, isTuning: _runs is [{ Tried.Values.Count: > 0 }, ..]);
+        return _folders;
     }
 
     private Experiment DirectOutput(PlannedRun run) =>
@@ -217,9 +211,9 @@ internal sealed class StudyRunner
             lock (_lock)
                 ended(run, counter.Folder is null);
         }
-        catch (RemoteRunFailedException)
+        catch (RemoteRunFailedException failure)
         {
-            _failedArms.Add(arm);
+            _failedArms.Add(arm, failure.Reason);
         }
         finally
         {
