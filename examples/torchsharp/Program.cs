@@ -1,16 +1,10 @@
 using Starling;
-using Starling.Algorithms.Catalogue;
 using Starling.Experiments;
 using Starling.Training.Data;
 using Starling.Training.Models;
 using TorchSharp;
 
-var net = TorchModule.CreateKind("net", (o, task) => new Net(task.Input.Image!.Value, task.Outputs, o.Number("dropout"))) with
-{
-    Options = [Option.Decay("dropout", 0.3, "The probability of dropping a feature.")],
-    NeedsImages = true,
-};
-var catalogue = Catalogue.BuiltIn with { Models = [.. Catalogue.BuiltIn.Models, net] };
+var catalogue = Catalogue.BuiltIn.AddModel("net", task => new Net(task.Input.Image!.Value, task.Outputs));
 
 // With arguments, this program is Starling's command line.
 if (args.Length > 0)

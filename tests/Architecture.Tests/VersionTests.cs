@@ -13,6 +13,7 @@ public sealed partial class VersionTests
         var version = XDocument.Parse(SourceTree.Read("Directory.Build.props")).Descendants("Version").Single().Value;
 
         Assert.Contains($"\"Starling\" Version=\"{version}\"", SourceTree.Read("examples/torchsharp/digits.csproj"));
+        Assert.All(Repository.Below("examples/csharp", ".cs"), file => Assert.EndsWith($"@{version}", file.Text.Split('\n')[0]));
     }
 
     // With the tag "latest", Compose would look for the images in a registry.

@@ -12,7 +12,7 @@ public static class SourceTree
 
     /// <summary>The full paths of the example files that need no program. ShippedToolTests runs those of the C# project.</summary>
     public static IEnumerable<string> ListExamples() => Directory.GetFiles(Path("examples"), "*.yaml", SearchOption.AllDirectories)
-        .Where(file => new FileInfo(file).Directory!.GetFiles("*.csproj").Length == 0);
+        .Where(file => new FileInfo(file).Directory!.GetFiles("*.cs").Length == 0);
 
     public static string Read(string path) => File.ReadAllText(Path(path));
 

@@ -69,7 +69,11 @@ public sealed class ShippedPackages : IDisposable
     internal string RunInCheckout(string commands)
     {
         if (!Directory.Exists(_folder["checkout"]))
+        {
             _folder.Copy(SourceTree.Path("examples/torchsharp"), "checkout/examples/torchsharp");
+            _folder.Copy(SourceTree.Path("examples/csharp"), "checkout/examples/csharp");
+        }
+
         return Run(_folder["checkout"], commands);
     }
 

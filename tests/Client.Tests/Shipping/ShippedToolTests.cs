@@ -85,14 +85,38 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
         foreach (var block in components.Append(CodeBlock.OfLibrary.Last()))
             _folder.Write($"Line{block.Line}.cs", Regex.Replace(block.Code, "namespace .*", ""));
 
-        // The packages exist already.
-        var commands = Regex.Replace(blocks[0].Code, "dotnet pack .*", "").Replace("dotnet run", $"cp '{_folder.Path}'/*.cs .\ndotnet run");
-        var output = packages.RunInCheckout(commands);
+        var first = Array.FindIndex(blocks, block => block.Code.Contains("cp -r examples/torchsharp", StringComparison.Ordinal));
+        var output = packages.RunInCheckout(blocks[first].Code.Replace("dotnet run", $"cp '{_folder.Path}'/*.cs .\ndotnet run"));
 
         Assert.Equal(9, components.Length);
-        Assert.EndsWith(HideLastDigit(blocks[1].Code), HideLastDigit(output), StringComparison.Ordinal);
+        Assert.EndsWith(HideLastDigit(blocks[first + 1].Code), HideLastDigit(output), StringComparison.Ordinal);
 
         static string HideLastDigit(string text) => Regex.Replace(text, @"0\.9\d", "0.9");
+    }
+
+    // File-based apps turn off the reflection and the dynamic code that runs and servers need.
+    [Fact]
+    public void TheThreePrograms_RunAsFileBasedApps()
+    {
+        var port = FreePort.Next();
+        var setUp = Regex.Replace(CodeBlock.In("docs/extending.md").First().Code, "dotnet pack .*", "");
+
+        var output = packages.RunInCheckout($$"""
+            {{setUp}}
+            sed -i 's/:5080/:{{port}}/; s/seeds: 5/seeds: 1/' *.cs
+            for program in cluster site study; do
+              dotnet build $program.cs --artifacts-path build/$program -o bin/$program -p:CreateHardLinksForCopyLocalIfPossible=true >&2
+            done
+            dotnet bin/cluster/cluster.dll serve --urls http://127.0.0.1:{{port}},http://127.0.0.1:0 >server.log 2>&1 &
+            trap 'kill $!; wait' EXIT
+            dotnet bin/study/study.dll | wc -l
+            timeout 60 sh -c 'until grep -q http: server.log; do sleep 0.1; done'
+            dotnet bin/cluster/cluster.dll
+            dotnet bin/cluster/cluster.dll submit site.yaml --server http://127.0.0.1:{{port}} >&2
+            dotnet bin/site/site.dll
+            """);
+
+        Assert.Matches(@"\n8\ntest loss 0\.[01]\d\nComplete\n$", output);
     }
 
     [Fact]
@@ -107,7 +131,7 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
             sed -i s/internal/public/ library/Net.cs
             grep -v 'OutputType\|libtorch' app/digits.csproj >library/library.csproj
             sed -i 's,<ItemGroup>,&<ProjectReference Include="../library/library.csproj" />,' app/digits.csproj
-            sed 's/kind: net, dropout: 0.3/kind: linear/' app/fedavg.yaml >app/linear.yaml
+            sed 's/kind: net/kind: linear/' app/fedavg.yaml >app/linear.yaml
             build() { dotnet build app -c Release -o out -p:CreateHardLinksForCopyLocalIfPossible=true "$@" >&2; }
             study() {
               "$@" app/linear.yaml app/fedavg.yaml --seeds 2 --set rounds=2 --out study >&2
