@@ -20,9 +20,10 @@ internal static class SiloComparison
         if (reports.Length == 0)
             return [];
         var assemblies = RunInput.JoinLabels(reports.SelectMany(report => report.DifferingAssemblies!).Order(StringComparer.Ordinal));
-        var silos = NameSilos(reports.Select(report => report.Silo).Order(StringComparer.Ordinal));
-        var text = $"The code of {assemblies} on {silos} differs from that at submission, so the result may be that of other code. "
-            + "Restart the server with the submitted build, and run the experiment again.";
+
+        // The silos are named only in their logs, so that all runs of a study share one note.
+        var text = $"The code of {assemblies} on the server differs from that at submission, so the result may be that of other code. "
+            + "Restart every silo with the submitted build, and run the experiment again.";
         return [new(Severities.Misleading, Topics.OtherBuild, text)];
     }
 
