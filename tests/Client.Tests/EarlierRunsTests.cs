@@ -18,7 +18,7 @@ public sealed class EarlierRunsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Slow]
+    [Long]
     [Theory]
     [MemberData(nameof(CompleteRuns))]
     public async Task CompleteRun_IsReproduced(string name)

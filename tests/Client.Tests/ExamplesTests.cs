@@ -16,7 +16,7 @@ public sealed partial class ExamplesTests
 
     public static TheoryData<string> FilesWithShippedData => [.. Names().Where(file => file is not (FashionMnist or Shakespeare))];
 
-    [Slow]
+    [Long]
     [Theory]
     [MemberData(nameof(FilesWithShippedData))]
     public Task Example_CanBePlanned(string file) => AssertPlannedAsync(file);

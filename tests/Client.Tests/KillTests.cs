@@ -48,6 +48,7 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
     private readonly TempFolder _folder = new();
     private int _roundsDone;
 
+    [Long]
     [ExportTheory(OnEveryPython = false)]
     [InlineData(0)]
     [InlineData(1)]
@@ -70,6 +71,7 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
         ResumedLike(whole, Killed);
     }
 
+    [Long]
     [Theory]
     [InlineData("algorithm={ name: dadao, mu: 0.1 }", "topology={ kind: ring }")]
     [InlineData("participation={ kind: walk, repulsion: 3 }", "topology={ kind: ring }")]
@@ -95,6 +97,7 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 20)];
 
+    [Long]
     [ExportTheory(OnEveryPython = false)]
     [InlineData(0)]
     [InlineData(1)]
@@ -111,6 +114,7 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
         ResumedLike(whole, Killed);
     }
 
+    [Long]
     [ExportTheory(OnEveryPython = false)]
     [MemberData(nameof(Seeds))]
     public async Task ScheduledRunThatIsKilled_IsResumedToTheSameBitsAndEvents(int seed)

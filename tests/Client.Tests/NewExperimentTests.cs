@@ -19,6 +19,7 @@ public sealed partial class NewExperimentTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory]
     [InlineData("experiment", "new", "experiment")]
     [InlineData("first", "new", "experiment", "first")]

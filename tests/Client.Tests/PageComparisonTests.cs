@@ -11,6 +11,7 @@ public sealed class PageComparisonTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [BrowserFact]
     public async Task AStudy_OpensWithWhichArmIsBetter_AndInWhatTheyDiffer()
     {

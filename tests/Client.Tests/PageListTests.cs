@@ -12,6 +12,7 @@ public sealed class PageListTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>A browser has six connections for a server without TLS, whatever the number of tabs.</summary>
+    [Long]
     [BrowserFact]
     public async Task TenTabs_AllShowRunsAndCurves()
     {
@@ -83,6 +84,7 @@ public sealed class PageListTests : IDisposable
         await browser.WaitAsync("document.getElementById('status').innerText.includes('a proxy returned 502 Bad Gateway')");
     }
 
+    [Long]
     [BrowserFact]
     public async Task AConnectionThatFallsSilent_IsMadeAgain()
     {
@@ -102,6 +104,7 @@ public sealed class PageListTests : IDisposable
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('2 runs')");
     }
 
+    [Long]
     [BrowserFact]
     public async Task OfManyRuns_TheNewestAreListed_AndOthersWhenAskedFor()
     {

@@ -15,6 +15,7 @@ public sealed class PageStudyTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [BrowserFact]
     public async Task ATunedSweep_OpensWithItsFigureTableAndKeys_AndALinkKeepsTheView()
     {

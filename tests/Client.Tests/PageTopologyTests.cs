@@ -49,6 +49,7 @@ public sealed class PageTopologyTests : IDisposable
         Assert.Empty(browser.Errors);
     }
 
+    [Long]
     [BrowserFact]
     public async Task AGraph_IsDrawnByItsStructure_AboveTheCurves_InBothThemesAndOnAPhone()
     {

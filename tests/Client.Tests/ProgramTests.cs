@@ -17,6 +17,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
             Assert.Equal(0, Run("new", "algorithm", "mine.cs").Code);
     }
 
+    [Long]
     [Fact]
     public void NewAlgorithm_RunsIsVerifiedAndChecked()
     {
@@ -40,6 +41,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Assert.Equal((0, 5), (check.Code, check.Output.Split("passed").Length - 1));
     }
 
+    [Long]
     [Fact]
     public void AStudyWithoutItsPlugIn_SaysWhereThePlugInIs()
     {
@@ -56,6 +58,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Assert.Equal(0, Run("verify", "mine.cs", "sent/study.zip").Code);
     }
 
+    [Long]
     [Theory]
     [InlineData("direct", "#:property PublishAot=false", false)]
     [InlineData("packaged", "#:package System.IO.Hashing@10.0.15", true)]
@@ -89,6 +92,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Refused(Run("run", "mine.cs", "other.py", "mine.yaml"), "other.py: a command takes only one plug-in; put its definitions into mine.cs.");
 
     // Vector means something else in the file, and starling is the name of the tool's own assembly.
+    [Long]
     [Theory]
     [InlineData("my_avg")]
     [InlineData("vector")]
@@ -106,6 +110,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Assert.NotEqual(HashIn(fedAvg.Output), HashIn(bounded.Output));
     }
 
+    [Long]
     [Fact]
     public void FedAvgAsOnesOwnFile_GivesItsHash()
     {
@@ -151,6 +156,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Refused(Run("data", "show", "none.cs", "small.yaml"), "plug-in not found");
     }
 
+    [Long]
     [Fact]
     public void Faults_HaveTheirLineAndWriteNothing()
     {
@@ -170,6 +176,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Assert.False(Directory.Exists(In("runs")));
     }
 
+    [Long]
     [Fact]
     public async Task AServerAndAClientFromOutside_RunItToTheSameHash()
     {
@@ -189,6 +196,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Assert.Contains(HashIn(simulated.Output)["final hash:".Length..].Trim(), joined.Output + joined.Errors, StringComparison.Ordinal);
     }
 
+    [Long]
     [Fact]
     public void OtherStates_AreRefusedOnResume()
     {

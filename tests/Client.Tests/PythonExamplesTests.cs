@@ -8,6 +8,7 @@ public sealed class PythonExamplesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [PyTorchFact]
     public async Task ExportedModule_IsTrained_AndTheRunIsRead()
     {

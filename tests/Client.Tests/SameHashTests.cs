@@ -7,6 +7,7 @@ public sealed class SameHashTests : IDisposable
 {
     private readonly TempFolder _folder = new();
 
+    [Long]
     [Integration]
     [Fact]
     public Task PublishedTool_EndsInTheHashOfTheReadme() => Quickstart_EndsInTheHashOfTheReadme("EnableAVX512", "1", 1);

@@ -23,6 +23,7 @@ public sealed class TrackingTests
             Assert.Equal(states.Average(state => state[2][j]), states.Average(state => state[1][j]), 1e-4);
     });
 
+    [Long]
     [Theory]
     [InlineData("diging")]
     [InlineData("pu_nedic")]

@@ -56,7 +56,7 @@ public sealed class SpectrumTests
         Assert.Equal(1, TopologyReport.Of(Graphs.Build("ring", new(nodes, default))).SpectralGap / (2.0 / 3 * Wave(nodes)), 1e-5);
 
     // Neither is circulant. All edges of a path have the weight 1/3, those of a torus 1/5.
-    [Slow]
+    [Long]
     [Theory]
     [InlineData(2.0 / 3, 1000, 2000)]
     [InlineData(2.0 / 3, 5000, 10_000)]

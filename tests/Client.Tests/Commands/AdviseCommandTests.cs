@@ -34,6 +34,7 @@ public sealed class AdviseCommandTests : IDisposable
         Assert.Equal((long)advice["patterns"]!["server 7"]!["128"]![1]!, await TimeAsync("rounds=12"));
     }
 
+    [Long]
     [Fact]
     public async Task NoRunOfTheGrid_IsEarlierThanTheAdvice_AndOtherLinksNeedNoTraining()
     {

@@ -10,7 +10,7 @@ public sealed class DoctorCommandTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Slow]
+    [Long]
     [LinuxFact]
     public void WithoutPython_ReportsThatAndPasses_AndLeavesNothingBehind()
     {

@@ -19,7 +19,7 @@ public sealed class PartialWorkTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Slow]
+    [Long]
     [Theory]
     [MemberData(nameof(Names))]
     public void AListOfTwos_EqualsTwoSteps(string name)

@@ -22,6 +22,7 @@ public sealed class StudyCommandTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Fact]
     public async Task ASweepThatIsKilledTwice_EndsInTheBytesOfAnUndisturbedOne()
     {

@@ -21,7 +21,7 @@ public sealed partial class AlgorithmPageTests
     }
 
     // The command of the page, for two rounds.
-    [Slow]
+    [Long]
     [Theory]
     [MemberData(nameof(Names))]
     public async Task CommandOfAnAlgorithm_Runs(string name)
@@ -40,7 +40,7 @@ public sealed partial class AlgorithmPageTests
     }
 
     // Its example begins with `starling new experiment`.
-    [Slow]
+    [Long]
     [Theory]
     [MemberData(nameof(Names))]
     public async Task TextOfAnAlgorithm_FitsATerminalAndItsExampleRuns(string name)

@@ -24,7 +24,7 @@ public sealed partial class ExperimentPageTests
         Assert.All(_sections.Where(section => section.Key != "All sections"), section => Assert.Contains("```yaml", section.Value));
 
     // As the page says: its lines take the place of those of the same name in the first file.
-    [Slow]
+    [Long]
     [Theory]
     [MemberData(nameof(Examples))]
     public async Task Example_Runs(int number)

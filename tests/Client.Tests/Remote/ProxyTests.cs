@@ -11,6 +11,7 @@ public sealed class ProxyTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Fact]
     public async Task AServerOnThisMachine_IsAskedDirectly()
     {

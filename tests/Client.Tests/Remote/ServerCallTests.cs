@@ -17,6 +17,7 @@ public sealed class ServerCallTests : IAsyncLifetime
 
     public Task DisposeAsync() => _served.DisposeAsync();
 
+    [Long]
     [Fact]
     public async Task ATaskWithDropout_HasTheLocalHash_OnAServerAndOnATestBed()
     {

@@ -17,6 +17,7 @@ public sealed class OverrideRoutesTests(ServedFolder served) : IClassFixture<Ser
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory]
     [InlineData("algorithm.name=fedavg", "algorithm: { name: @ }", "fedau, interval_cutoff: 5")]
     [InlineData("algorithm.optimizer.kind=sgd", "algorithm: { name: fedopt, server_learning_rate: 1, optimizer: { kind: @ } }", "adam, beta2: 0.9")]

@@ -25,6 +25,7 @@ public sealed class CommitTests : IDisposable
         Assert.Contains(manifest.Commit!, File.ReadAllText(Path.Combine(run, "report.html")), StringComparison.Ordinal);
     }
 
+    [Long]
     [PyTorchFact(OnEveryPython = false)]
     public void TheBuild_FindsTheCommitOfACheckoutAndOfAnArchive_ButNotOfASurroundingRepository()
     {

@@ -29,6 +29,7 @@ public sealed class DocumentsTests : IDisposable
     public void CommandsWithPython_Run(string page) => PageCommands.Run(page, _folder.Path);
 
     // One run has written all files that the blocks read.
+    [Long]
     [PyTorchFact]
     public void Python_Runs()
     {

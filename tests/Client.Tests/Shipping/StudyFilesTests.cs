@@ -34,6 +34,7 @@ public sealed class StudyFilesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [PyTorchFact(OnEveryPython = false)]
     public void EveryFile_IsValid_AndTheFullSettingsCanBePlanned()
     {

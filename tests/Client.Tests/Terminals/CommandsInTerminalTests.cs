@@ -89,7 +89,7 @@ public sealed class CommandsInTerminalTests : IDisposable
         ScreenText.AssertFits(help);
     }
 
-    [Slow]
+    [Long]
     [Fact]
     public void LocalCommands_FitTheScreen()
     {
@@ -99,7 +99,7 @@ public sealed class CommandsInTerminalTests : IDisposable
         Assert.All(_local, one => Run(one, "STARLING_PYTHON=/missing"));
     }
 
-    [Slow]
+    [Long]
     [Fact]
     public async Task AServerAndItsCommands_FitTheScreen()
     {

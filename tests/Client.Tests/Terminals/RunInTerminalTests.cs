@@ -99,7 +99,7 @@ public sealed class RunInTerminalTests : IDisposable
         Assert.DoesNotMatch(@"\e", terminal.Output);
     }
 
-    [Slow]
+    [Long]
     [Theory]
     [InlineData(80, "TERM=dumb", @"\e")]
     [InlineData(80, "NO_COLOR=1", @"\e\[[0-9;]*m")]

@@ -14,6 +14,7 @@ public sealed class ManyExperimentsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [BrowserFact]
     public async Task FiveThousandExperiments_AreListedInPages()
     {

@@ -56,6 +56,7 @@ public sealed class ServerPageTests : IDisposable
         Assert.Contains(zip.Entries, entry => entry.FullName == $"{id}/model.npz" && entry.Length > 1000);
     }
 
+    [Long]
     [BrowserFact]
     public async Task ARunningExperiment_IsCancelledAndResumed_AndOutlivesItsServer()
     {

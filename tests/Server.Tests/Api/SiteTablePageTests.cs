@@ -21,6 +21,7 @@ public sealed class SiteTablePageTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [BrowserFact]
     public async Task Sites_AreListedFromTheStart_AndTheirNamesErrorsAndMetricsStayText()
     {

@@ -27,6 +27,7 @@ public sealed class BehindNginxTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [NginxFact]
     public async Task UploadsManyClientsAndThePage_PassThroughOneAddress()
     {

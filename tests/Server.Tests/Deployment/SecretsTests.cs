@@ -111,6 +111,7 @@ public sealed class SecretsTests : IDisposable
         Assert.Equal("ours\n", _container.Read("secrets/database-password"));
     }
 
+    [Long]
     [OpenSslFact]
     public void UnusableCertificates_AreNamed_WithARemedyThatWorks()
     {

@@ -21,6 +21,7 @@ public sealed class ResNetServerTests(SharedHost shared) : IClassFixture<SharedH
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory(Timeout = 240_000)]
     [InlineData("native", 8)]
     [InlineData("libtorch", null)]

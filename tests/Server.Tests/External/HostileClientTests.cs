@@ -21,6 +21,7 @@ public sealed class HostileClientTests : IAsyncLifetime
         _folder.Dispose();
     }
 
+    [Long]
     [Theory(Timeout = 60_000)]
     [InlineData("hash", "SHA-256")]
     [InlineData("short", "bytes")]
@@ -52,6 +53,7 @@ public sealed class HostileClientTests : IAsyncLifetime
         Assert.True(_host.Store.Commit(id, 2)!.MixedKernels);
     }
 
+    [Long]
     [Theory(Timeout = 60_000)]
     [InlineData("gap")]
     [InlineData("beyond the end")]
@@ -180,6 +182,7 @@ public sealed class HostileClientTests : IAsyncLifetime
         Assert.NotNull((await own.Next(_ => true)).Welcome);
     }
 
+    [Long]
     [Fact(Timeout = 300_000)]
     public async Task RandomBytes_EndTheirStreamsAlone()
     {

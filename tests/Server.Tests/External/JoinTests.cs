@@ -22,6 +22,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory(Timeout = 120_000)]
     [ClassData(typeof(CoreAlgorithms))]
     public Task ACoreAlgorithm_GivesTheHashesOfTheSimulator(string algorithm) => AllClientsExternal_GiveTheHashesOfTheSimulator(algorithm);
@@ -60,7 +61,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         Compare(host, id, expected.StateHashes, [.. expected.Records.Select(r => (r.BytesUp, r.BytesDown))]);
     }
 
-    [Slow]
+    [Long]
     [Theory(Timeout = 120_000)]
     [InlineData("fedau")]
     [InlineData("dfedsam")]
@@ -84,7 +85,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
     }
 
     /// <summary>An ingress without a backend answers 404 for a moment, as if the server did not know the method.</summary>
-    [Slow]
+    [Long]
     [Fact(Timeout = 120_000)]
     public async Task AServerBehindAProxyThatAnswers404Meanwhile_IsFoundAgain()
     {
@@ -146,7 +147,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
     }
 
     // Which update was there first is history; events.npz has it, and the simulator repeats it with the same samples.
-    [Slow]
+    [Long]
     [Theory(Timeout = 120_000)]
     [InlineData("{ kind: asynchronous, staleness: { kind: polynomial } }")]
     [InlineData("{ kind: buffered, size: 2, concurrency: 4 }")]

@@ -30,6 +30,7 @@ public sealed class PartsTableTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Fact(Timeout = 600_000)]
     public async Task EveryAlgorithm_RunsToTheSameHashesEverywhere_OrIsRefused()
     {

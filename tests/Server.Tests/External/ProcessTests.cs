@@ -21,12 +21,12 @@ public sealed class ProcessTests : IDisposable
         _folder.Dispose();
     }
 
-    [Slow]
+    [Long]
     [Fact(Timeout = 180_000)]
     public Task AKilledServer_ResumesFedAvgWithItsClients() => KillAndRestart(["fedavg"], processes: Clients - 1);
 
     // Starting a server costs more than an experiment, so experiments share one. It runs at most four at a time.
-    [Slow]
+    [Long]
     [Theory(Timeout = 300_000)]
     [InlineData("fedau", "fedspeed", "econtrol")]
     [InlineData("dfedsam", "onebit_adam")]

@@ -70,9 +70,11 @@ public sealed class PythonTableTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [PyTorchFact(Timeout = 600_000, OnEveryPython = false)]
     public Task WithBatchNorm_EveryAlgorithm_HasTheSameHashesEverywhere_OrIsRejected() => AssertTable("buffers", _buffers, isTask: false);
 
+    [Long]
     [PyTorchFact(Timeout = 600_000, OnEveryPython = false)]
     public Task WithATask_EveryAlgorithm_HasTheSameHashesEverywhere_OrIsRejected() => AssertTable("tasks", [("task", "")], isTask: true);
 

@@ -11,6 +11,7 @@ public sealed class SiteStatisticsTests(SiteFixture sites) : SiteProject(sites)
     private const string Fitted = $"{Named}, normalise: true";
     private const string Metrics = "evaluation: { metrics: [auc, f1, precision, recall, balanced_accuracy] }";
 
+    [Long]
     [Theory(Timeout = 120_000)]
     [InlineData(FedAvg)]
     [InlineData("algorithm: { name: fedau }")]

@@ -80,6 +80,7 @@ public sealed class GrainCallTests : IDisposable
     }
 
     // Such calls may take half an hour, for the transfers that their receivers fetch.
+    [Long]
     [Fact]
     public async Task AnOrderThatNeverArrives_IsGivenAgain()
     {
@@ -178,6 +179,7 @@ public sealed class GrainCallTests : IDisposable
     }
 
     // As when a silo dies after the node's result has left it, and before its message has. Of 64 nodes, 2 and 3 share a block.
+    [Long]
     [Theory]
     [InlineData(6)]
     [InlineData(64)]

@@ -11,6 +11,7 @@ public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory]
     [ClassData(typeof(CoreAlgorithms))]
     public Task ACoreAlgorithm_GivesTheHashesOfTheSimulator(string algorithm) => AnExperiment_GivesTheHashesOfTheSimulator(algorithm);
@@ -117,7 +118,7 @@ public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo
         Assert.True(expected.Records[0].SimulatedSeconds > 0);
     }
 
-    [Slow]
+    [Long]
     [Theory]
     [InlineData("{ kind: asynchronous }")]
     [InlineData("{ kind: buffered, size: 2, concurrency: 4 }")]

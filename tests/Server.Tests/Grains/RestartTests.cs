@@ -89,6 +89,7 @@ public sealed class RestartTests : IDisposable
         }
     }
 
+    [Long]
     [Theory]
     [InlineData("fedspeed", "server")]
     [InlineData("fedspeed", "client")]

@@ -30,6 +30,7 @@ public sealed class SpreadRunsTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory]
     [InlineData("fedspeed")]
     [InlineData("dfedsam")]

@@ -25,6 +25,7 @@ public sealed class FrameAttackTests(Fortress fortress) : IClassFixture<Fortress
         { "groups in groups", RawCalls.Frame([.. Enumerable.Repeat((byte)0x7b, 100_000)]), StatusCode.InvalidArgument },
     };
 
+    [Long]
     [Theory(Timeout = 120_000)]
     [MemberData(nameof(Frames))]
     public async Task ABrokenFrame_EndsItsStreamAlone(string what, byte[] frame, StatusCode status)
@@ -66,6 +67,7 @@ public sealed class FrameAttackTests(Fortress fortress) : IClassFixture<Fortress
         });
     }
 
+    [Long]
     [Fact(Timeout = 120_000)]
     public async Task AStreamThatNeverSaysHello_IsEnded()
     {

@@ -22,6 +22,7 @@ public sealed class RandomBytesTests(Fortress fortress) : IClassFixture<Fortress
         Assert.Equal(3000, await fortress.Count("hello") - before);
     }
 
+    [Long]
     [Fact(Timeout = 300_000)]
     public async Task RandomMessages_AfterTheRightBeginning() =>
         await Bombard(2500, (id, random) => [.. RawCalls.Entry(id), .. RawCalls.Frame(Bytes(random))]);

@@ -34,6 +34,7 @@ public sealed class ReplyAttackTests(Fortress fortress) : IClassFixture<Fortress
         { "wanted beyond the end", "protocol", "was requested" },
     };
 
+    [Long]
     [Theory(Timeout = 120_000)]
     [MemberData(nameof(Attacks))]
     public async Task AnAttack_IsRejectedWithItsReason_AndChangesNothing(string attack, string reason, string detail) =>

@@ -36,6 +36,7 @@ public sealed class DeferredCommitsTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory]
     [InlineData("econtrol", "")]
     [InlineData("onebit_adam", "max_memory: 20MB")]
@@ -52,6 +53,7 @@ public sealed class DeferredCommitsTests : IAsyncLifetime, IDisposable
         Assert.InRange(_rows.RoundsWritten(Table.Client).Distinct().Count(), 0, Rounds - 1);
     }
 
+    [Long]
     [Theory]
     [MemberData(nameof(Experiments))]
     public async Task Cancel_CommitsTheFinishedRounds_SoThatNoneIsRepeated(string name)
@@ -72,6 +74,7 @@ public sealed class DeferredCommitsTests : IAsyncLifetime, IDisposable
         Assert.Single(_rows.RoundsWritten(Table.Progress), HeldRound);
     }
 
+    [Long]
     [Theory]
     [MemberData(nameof(Experiments))]
     public async Task RoundsWhoseStatesAreLost_AreRecomputed(string name)

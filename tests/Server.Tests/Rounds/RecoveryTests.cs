@@ -13,7 +13,7 @@ public sealed class RecoveryTests
     [Fact]
     public Task FedSpeed_RecoversFromEveryCrashAndEveryDamage() => CheckRecoveries("fedspeed", "trailing", hasCache: false);
 
-    [Slow]
+    [Long]
     [Theory]
     [InlineData("fedspeed", "trailing")]
     [InlineData("fedspeed", "deferred")]
@@ -25,7 +25,7 @@ public sealed class RecoveryTests
     public Task WithoutRoomInTheCache_EveryCrashAndEveryDamageIsRecovered(string name, string mode) =>
         CheckRecoveries(name, mode, hasCache: false);
 
-    [Slow]
+    [Long]
     [Theory]
     [InlineData("fedspeed", "trailing")]
     [InlineData("fedspeed", "deferred")]

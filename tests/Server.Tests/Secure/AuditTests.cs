@@ -15,6 +15,7 @@ public sealed class AuditTests
     private readonly ConcurrentDictionary<int, ConcurrentQueue<byte[]>> _drawn = [];
     private readonly ConcurrentQueue<string> _told = [];
 
+    [Long]
     [Fact(Timeout = 180_000)]
     public async Task NoSecretAndNoUpdate_IsInALogAFileOrTheServersMemory()
     {

@@ -10,6 +10,7 @@ public sealed class CrashTests
 {
     private static readonly int[] _seven = [0, 1, 2, 3, 4, 5, 6];
 
+    [Long]
     [Fact(Timeout = 240_000)]
     public async Task TwentyClients_ThreeKilledInEachPhase_AndTheServerOnce()
     {

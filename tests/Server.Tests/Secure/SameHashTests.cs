@@ -13,6 +13,7 @@ public sealed class SameHashTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     // Side by side, since a server looks for new experiments once a second.
+    [Long]
     [Fact(Timeout = 180_000)]
     public async Task ExternalClients_GiveTheHashAndTheBytesOfSimulatedOnes_WithEveryAllowedAlgorithm()
     {

@@ -10,6 +10,7 @@ public sealed class ServerCrashTests
 {
     private static readonly int[] _seven = [0, 1, 2, 3, 4, 5, 6];
 
+    [Long]
     [Fact(Timeout = 180_000)]
     public async Task ServerThatRestarts_BeginsAnewUntilTheRosterIsStored_AndGoesOnAfterwards()
     {

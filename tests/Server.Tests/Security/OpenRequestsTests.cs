@@ -10,6 +10,7 @@ public sealed class OpenRequestsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory(Timeout = 60_000)]
     [InlineData(true)]
     [InlineData(false)]

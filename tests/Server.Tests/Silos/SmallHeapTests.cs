@@ -20,6 +20,7 @@ public sealed class SmallHeapTests : IDisposable
     }
 
     // The states alone take 280 MB, and as much again during a round.
+    [Long]
     [Theory]
     [InlineData("algorithm: { name: fedspeed }")]
     [InlineData("algorithm: { name: dfedsam }\ntopology: { kind: ring }")]
@@ -34,6 +35,7 @@ public sealed class SmallHeapTests : IDisposable
         Assert.Contains(hash, await Run(_clients, 0, "submit", file, "--watch", "--server", _url));
     }
 
+    [Long]
     [Fact]
     public async Task AnExperimentThatCannotFit_NamesTheLimit_AndTheSiloCarriesOn()
     {

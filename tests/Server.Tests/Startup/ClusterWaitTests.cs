@@ -36,6 +36,7 @@ public sealed class ClusterWaitTests : IDisposable
         Assert.DoesNotContain("not-to-be-told", refused.Message);
     }
 
+    [Long]
     [PostgresFact]
     public async Task ASiloThatTheOthersDoNotAnswer_WaitsForThem_AndSaysSoOnce()
     {
@@ -57,6 +58,7 @@ public sealed class ClusterWaitTests : IDisposable
         Assert.Equal(2, Log(1).Split(Waits).Length);
     }
 
+    [Long]
     [PostgresFact]
     public async Task ASiloThatWaitsForOthers_IsInterruptedInAWord()
     {
@@ -76,6 +78,7 @@ public sealed class ClusterWaitTests : IDisposable
         Assert.EndsWith("error: Interrupted.", Log(1).TrimEnd());
     }
 
+    [Long]
     [PostgresFact]
     public async Task ASiloWithACertificateOfAnotherAuthority_IsKeptOut()
     {
@@ -98,6 +101,7 @@ public sealed class ClusterWaitTests : IDisposable
         Assert.True(first.IsAlive);
     }
 
+    [Long]
     [PostgresTheory]
     [InlineData(true)]
     [InlineData(false)]

@@ -38,6 +38,7 @@ public sealed class PostgresTests
         }
     }
 
+    [Long]
     [PostgresTheory]
     [InlineData("scaffold")]
     [InlineData("dfedsam")]

@@ -68,6 +68,7 @@ public sealed class StoredServersTests : IDisposable
         Assert.All(ends, end => Assert.Equal(new(JoinEndReason.Complete, Hash), end));
     }
 
+    [Long]
     [PostgresTheory]
     [InlineData("fb81eb63")]
     [InlineData("6918131")]

@@ -19,12 +19,15 @@ public sealed class StoredSiteServersTests() : StoredSiteServer("dadfd328")
     [Fact(Timeout = 240_000)]
     public Task ExperimentsInFiles_EndInTheirHashes() => FinishExperiments(RestoreFiles());
 
+    [Long]
     [PostgresFact(Timeout = 240_000)]
     public Task ExperimentsInADatabase_EndInTheirHashes() => FinishExperiments(RestoreDatabase());
 
+    [Long]
     [PyTorchFact(Timeout = 240_000)]
     public Task SubmittedCodeInFiles_EndsInTheModelOfALocalRun() => FinishSubmittedCode(RestoreFiles());
 
+    [Long]
     [PostgresAndPyTorchFact(Timeout = 240_000)]
     public Task SubmittedCodeInADatabase_EndsInTheModelOfALocalRun() => FinishSubmittedCode(RestoreDatabase());
 

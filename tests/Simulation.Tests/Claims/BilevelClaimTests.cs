@@ -21,6 +21,7 @@ public sealed class BilevelClaimTests : IDisposable
         Assert.All(expected.Zip(Run(0.2, "fedavg")), pair => Assert.Equal(pair.First, pair.Second, 1e-5));
     }
 
+    [Long]
     [Theory]
     [InlineData("fedavg", 5, 0.2, -0.49634106)]
     [InlineData("scaffold", 5, 0.2, Optimum)]
@@ -37,6 +38,7 @@ public sealed class BilevelClaimTests : IDisposable
         string algorithm, int steps, double rate, double expected, string set = "rounds=3000", double within = 1e-5) =>
         Assert.Equal(expected, Run(rate, algorithm, $"local.steps={steps}", set)[0], within);
 
+    [Long]
     [Theory]
     [InlineData(1, -1.7e-2)]
     [InlineData(3, -4.5e-3)]
@@ -59,6 +61,7 @@ public sealed class BilevelClaimTests : IDisposable
         Assert.All(given.Zip(learned.Skip(50)), pair => Assert.Equal(pair.First, pair.Second, 1e-5));
     }
 
+    [Long]
     [Fact]
     public void ClientsWithWrongLabels_AreFoundByTheOthers()
     {

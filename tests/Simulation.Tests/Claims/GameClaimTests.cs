@@ -78,6 +78,7 @@ public sealed class GameClaimTests : IDisposable
         Assert.Throws<DivergedException>(() => Gap([.. late, "local.learning_rate=1"]));
     }
 
+    [Long]
     [Fact]
     public void FZooS_GetsFurtherThanFedZoWith4800Losses_AndFurtherStillWithItsCorrection()
     {

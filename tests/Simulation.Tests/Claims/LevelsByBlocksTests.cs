@@ -10,6 +10,7 @@ public sealed class LevelsByBlocksTests : IDisposable
 
     public void Dispose() => _example.Dispose();
 
+    [Long]
     [Theory]
     [InlineData(2, 9.6e-2)]
     [InlineData(5, 1.0e-2)]

@@ -14,6 +14,7 @@ public sealed class ReportedOrderTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     // Dinh, Tran, Nguyen, NeurIPS 2020, on Synthetic(0.5, 0.5).
+    [Long]
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -26,6 +27,7 @@ public sealed class ReportedOrderTests : IDisposable
     }
 
     // Zhang et al., ICLR 2024: what clipping loses is fed back.
+    [Long]
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -9,6 +9,7 @@ public sealed class ServerClaimTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Fact]
     public void FedAu_WhereParticipationGoesWithTheData_EndsAtTheOptimum_AndFedAvgDoesNot()
     {

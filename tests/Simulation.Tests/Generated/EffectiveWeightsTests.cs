@@ -37,6 +37,7 @@ public sealed class EffectiveWeightsTests : IDisposable
         Assert.Equal(objective, EffectiveWeights.FindObjective(_bench.TryLoad(problem)!));
     }
 
+    [Long]
     [Fact]
     public void AllAlgorithmsThatAcceptTheProblem_HaveTheDeclaredWeights()
     {
@@ -47,6 +48,7 @@ public sealed class EffectiveWeightsTests : IDisposable
         Assert.InRange(problems.Length, 50, AlgorithmCatalogue.All.Count);
     }
 
+    [Long]
     [Fact]
     public void CoreAlgorithms_KeepTheirWeightsUnderSamplingDelaysAndCompression()
     {

@@ -11,6 +11,7 @@ public sealed class CompressedLogisticTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [NumPyTheory(OnEveryPython = false)]
     [InlineData("a9a", 123, 0.11)]
     [InlineData("w8a", 300, 0.04)]

@@ -15,6 +15,7 @@ public sealed class ReferenceTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [NumPyTheory(OnEveryPython = false)]
     [InlineData("{ kind: median }")]
     [InlineData("{ kind: trimmed_mean, trim: 0.3 }")]

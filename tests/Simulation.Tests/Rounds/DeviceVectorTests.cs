@@ -8,6 +8,7 @@ public class DeviceVectorTests
 {
     public static TheoryData<string> Algorithms => Digits.Algorithms;
 
+    [Long]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void Run_WithVectorsInTensors_EndsWhereHostVectorsEnd(string algorithm)
@@ -25,6 +26,7 @@ public class DeviceVectorTests
         Parameters("scaffold", ComputeTarget.Host, "secure_aggregation={}"), Parameters("scaffold", TestDevice.Tensors, "secure_aggregation={}"),
         (host, tensor) => Math.Abs(host - tensor) <= 1e-5f);
 
+    [Long]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void Run_WithVectorsInTensors_GivesTheSameBitsOnAnyNumberOfThreads(string algorithm) => Assert.Equal(

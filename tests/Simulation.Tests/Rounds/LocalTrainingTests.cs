@@ -15,7 +15,7 @@ public sealed class LocalTrainingTests : IDisposable
     public void Dispose() => _runs.Dispose();
 
     [Theory]
-    [Slow]
+    [Long]
     [MemberData(nameof(Digits.Algorithms), MemberType = typeof(Digits))]
     public void AGroupOfAllTensors_EqualsThePlainKeyOrIsRejected(string algorithm)
     {

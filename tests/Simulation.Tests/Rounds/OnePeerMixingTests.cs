@@ -14,6 +14,7 @@ public sealed class OnePeerMixingTests
         Assert.All(records.Skip(1), record => Assert.InRange(record.ConsensusDistance!.Value, 0, 1e-12));
     }
 
+    [Long]
     [NumPyTheory(OnEveryPython = false)]
     [InlineData(16)]
     [InlineData(256)]

@@ -8,6 +8,7 @@ public sealed class ParallelismTests : IDisposable
 
     public static TheoryData<string> Algorithms => Digits.Algorithms;
 
+    [Long]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void EveryAlgorithm_GivesTheSameBitsWithOneAndTwoThreads(string algorithm)

@@ -7,6 +7,7 @@ public sealed class PopulationTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [NumPyFact(OnEveryPython = false)]
     public void MillionsOfClients_RunAndListOnlyWhoTookPart()
     {

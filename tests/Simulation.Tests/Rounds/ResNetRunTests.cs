@@ -8,12 +8,14 @@ public sealed class ResNetRunTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory]
     [InlineData("resnet18-gn")]
     [InlineData("resnet18")]
     public void ARun_HasTheSameRounds_OnTwoThreadsAndAfterAnInterruption(string kind) =>
         Interruption.AssertSameRounds(Small($"kind: {kind}"), after: 1);
 
+    [Long]
     [Fact]
     public void AStoredRunWithoutTheKey_StaysOnLibtorch()
     {

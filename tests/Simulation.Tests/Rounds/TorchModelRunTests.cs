@@ -6,6 +6,7 @@ public sealed class TorchModelRunTests : IDisposable
 {
     private readonly TempFolder _folder = new();
 
+    [Long]
     [Fact]
     public void ResNet18_EndsInTheSameHash_OnOneThreadAndTwo() => AssertSameBits(
         "model={ kind: resnet18-gn, cpu_backend: libtorch }", "data.train_samples=30", "data.clients=3", "data.test_fraction=0.01",

@@ -10,6 +10,7 @@ public sealed class LongerRunTests : IDisposable
 
     public static TheoryData<string> Algorithms => Digits.Algorithms;
 
+    [Long]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void EveryAlgorithm_GoesOnToTheLongerRun_InterruptedInBetween(string algorithm)

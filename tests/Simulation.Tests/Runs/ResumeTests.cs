@@ -7,6 +7,7 @@ public sealed class ResumeTests : IDisposable
 
     public static TheoryData<string> Algorithms => Digits.Algorithms;
 
+    [Long]
     [Theory]
     [ClassData(typeof(CoreAlgorithms))]
     public void ACoreAlgorithm_EndsInTheSameBitsAfterAnInterrupt(string algorithm) => EveryAlgorithm_EndsInTheSameBitsAfterAnInterrupt(algorithm);

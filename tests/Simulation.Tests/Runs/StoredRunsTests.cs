@@ -47,7 +47,7 @@ public sealed class StoredRunsTests : IDisposable
         Assert.All(runs.DistinctBy(run => run.Path.Split('/', '\\')[2]), run => RunOfAnEarlierVersion_EndsInItsHash(run.Path, run.Hash));
     }
 
-    [Slow]
+    [Long]
     [Theory]
     [MemberData(nameof(Runs))]
     public void RunOfAnEarlierVersion_EndsInItsHash(string run, string hash)

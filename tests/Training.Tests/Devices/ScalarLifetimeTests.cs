@@ -26,6 +26,7 @@ public sealed class ScalarLifetimeTests
         }, () => x.data<float>().ToArray());
     }
 
+    [Long]
     [Fact]
     public void VectorOperations_BesideAThreadThatCollects_NeitherFailNorChangeABit()
     {

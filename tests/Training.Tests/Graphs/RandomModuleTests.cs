@@ -25,6 +25,7 @@ public sealed class RandomModuleTests(ITestOutputHelper output)
     private static readonly int _count =
         int.Parse(Environment.GetEnvironmentVariable("STARLING_TEST_MODULES") ?? "30", CultureInfo.InvariantCulture);
 
+    [Long]
     [PyTorchFact]
     public void RandomModules_HaveTheOutputsGradientsAndBuffersOfPyTorch()
     {

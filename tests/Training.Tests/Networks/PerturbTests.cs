@@ -10,6 +10,7 @@ public sealed class PerturbTests
 
     private static readonly ModelKind[] _kinds = [DenseModel.Linear, DenseModel.Mlp, CnnModel.Kind, CnnModel.LeNet5, ResNetModel.Kind];
 
+    [Long]
     [Theory]
     [InlineData("linear", false)]
     [InlineData("mlp", false)]

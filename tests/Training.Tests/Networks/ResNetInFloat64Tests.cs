@@ -11,6 +11,7 @@ namespace Starling.Training.Tests.Networks;
 /// </summary>
 public sealed class ResNetInFloat64Tests
 {
+    [Long]
     [PyTorchTheory]
     [InlineData("resnet18-gn", "small", 28, 28)]
     [InlineData("resnet18", "pooled", 33, 47)]

@@ -58,7 +58,7 @@ public sealed class ResNetTests
         AssertClose(gradient, [.. start.Zip(x.ToArray(), (from, to) => 2 * (from - to))]);
     }
 
-    [Slow]
+    [Long]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -10,7 +10,7 @@ namespace Starling.Training.Tests.Networks;
 [Integration]
 public sealed class TorchModelsTests
 {
-    [Slow]
+    [Long]
     [Theory]
     [InlineData("resnet18-gn", 11_173_962, "libtorch")]
     [InlineData("resnet18-gn-pooled", 11_181_642, "libtorch")]

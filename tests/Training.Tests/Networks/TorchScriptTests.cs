@@ -48,6 +48,7 @@ public sealed class TorchScriptTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [PyTorchTheory]
     [InlineData(Convolution, true)]
     [InlineData(Recurrent, false)]

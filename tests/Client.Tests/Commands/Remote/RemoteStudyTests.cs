@@ -14,6 +14,7 @@ public sealed class RemoteStudyTests(ServedFolder served) : IClassFixture<Served
         algorithm: { name: dfedavg }
         """;
 
+    [Long]
     [Fact]
     public async Task RunsOnAServer_CountAsLocalOnes_EvenIfTheyDiverge()
     {

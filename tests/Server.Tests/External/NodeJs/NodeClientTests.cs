@@ -12,6 +12,7 @@ public sealed class NodeClientTests(NodeSites sites) : IClassFixture<NodeSites>
     private const string Sgd = "steps: 3, momentum: 0.5";
     private const string Sampled = "participation: { kind: uniform, count: 2 }\n";
 
+    [Long]
     [NodeTheory]
     [InlineData("fedavg", Sgd, Sampled + "compression: { up: { kind: sign, error_feedback: true } }")]
     [InlineData("fedau, interval_cutoff: 2", Sgd, "participation: { kind: uniform, count: 1 }")]
@@ -53,6 +54,7 @@ public sealed class NodeClientTests(NodeSites sites) : IClassFixture<NodeSites>
             Assert.Equal(model, await File.ReadAllBytesAsync(sites.Folder[$"{site}.safetensors"]));
     }
 
+    [Long]
     [NodeFact]
     public async Task WithTlsAndTokens_ClientStatesSurviveAServerRestart()
     {

@@ -50,6 +50,7 @@ public sealed class PrivateSiteTests : IAsyncLifetime
         await ExpectRefusal(third, "the budget is 8");
     }
 
+    [Long]
     [Theory(Timeout = 120_000)]
     [InlineData(1, "0.50000")]
     [InlineData(2, "1.00000")]

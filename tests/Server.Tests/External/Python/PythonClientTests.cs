@@ -13,6 +13,7 @@ public sealed class PythonClientTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [PythonTheory(Timeout = 300_000)]
     [InlineData("fedavg")]
     [InlineData("fedau")]
@@ -39,6 +40,7 @@ public sealed class PythonClientTests : IDisposable
     }
 
     // Never changed: tests/stored/COMMIT/python.
+    [Long]
     [PythonTheory(Timeout = 300_000)]
     [InlineData("fb81eb63")]
     [InlineData("6918131")]

@@ -26,6 +26,7 @@ public sealed class PythonSecurityTests : IDisposable
         _folder.Dispose();
     }
 
+    [Long]
     [PythonFact(Timeout = 120_000)]
     public async Task AClientWithItsToken_TakesPartOverTls_AndOneWithAnothersIsRefused()
     {

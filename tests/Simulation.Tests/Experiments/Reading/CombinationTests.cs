@@ -7,11 +7,11 @@ public sealed class CombinationTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Slow]
+    [Long]
     [Fact]
     public void EveryAlgorithm_WithEveryFeature() => Snapshot.Matches("algorithms", new Combinations(_folder.Path).OfAlgorithms());
 
-    [Slow]
+    [Long]
     [Fact]
     public void EveryPairOfFeatures() => Snapshot.Matches("pairs", new Combinations(_folder.Path).OfPairs());
 }

@@ -12,7 +12,7 @@ public sealed class ExperimentHashesTests
 {
     private static readonly string _list = SourceTree.Path("tests/stored/experiment-hashes.csv");
 
-    [Slow]
+    [Long]
     [Fact]
     public void FilesResolveToTheSameText_ForEver()
     {

@@ -12,6 +12,7 @@ public sealed class StateTableTests : IDisposable
         [.. AlgorithmCatalogue.All.Where(entry => !entry.NeedsSingleUploads).Select(entry => entry.Name)];
 
     // In 9,000 bytes there is room for some of the rows and messages of 2,600 bytes each.
+    [Long]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void RowsBeyondTheMemoryAllowed_ComeBackToTheSameBits(string algorithm)
@@ -54,6 +55,7 @@ public sealed class StateTableTests : IDisposable
     }
 
     // Some 700 rows of 2.6 kB, or 450 of as much in memory three times and once as a message.
+    [Long]
     [Theory]
     [InlineData("scaffold", "data.clients=1000")]
     [InlineData("dfedsam", "data.clients=450")]

@@ -28,6 +28,7 @@ public sealed class EventRoundsTests : IDisposable
         "{ wait_for: 3 }",
     ];
 
+    [Long]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void RoundsThatWaitForAll_AreThoseWithoutSimulatedTime(string algorithm)

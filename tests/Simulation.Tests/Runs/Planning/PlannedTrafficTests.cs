@@ -35,6 +35,7 @@ public sealed class PlannedTrafficTests
 
     public static TheoryData<string> Algorithms => Digits.Algorithms;
 
+    [Long]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void Plan_IsTheSumOfTheRun_ForEveryParticipationAndCompression(string algorithm)

@@ -28,6 +28,7 @@ public sealed class RandomChangesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Long]
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -22,7 +22,7 @@ public sealed class SweepComparisonTests : IDisposable
         Assert.Contains("The 4 verdicts hold jointly at 95 %", table.Caption);
     }
 
-    [Slow]
+    [Long]
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
