@@ -95,6 +95,7 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
     }
 
     // File-based apps turn off the reflection and the dynamic code that runs and servers need.
+    [Exhaustive]
     [Fact]
     public void TheThreePrograms_RunAsFileBasedApps()
     {
