@@ -101,6 +101,28 @@ public static class PortableMath
         return Vector512.ConditionalSelect(Vector512.GreaterThan(x, Vector512.Create(89f)), Vector512.Create(float.PositiveInfinity), p);
     }
 
+    /// <summary>Replaces each x by eˣ. The results are bit-identical to those of <see cref="Exp(double)"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    internal static void Exponentiate(Span<double> values)
+    {
+        var lanes = Vector256<double>.Count;
+        for (; values.Length >= lanes; values = values[lanes..])
+        {
+            var x = Vector256.Create<double>(values);
+            if (Vector256.LessThanAll(Vector256.Abs(x), Vector256.Create(750.0)))
+            {
+                ExpInRange(x).CopyTo(values);
+                continue;
+            }
+
+            foreach (ref var value in values[..lanes])
+                value = Exp(value);
+        }
+
+        foreach (ref var value in values)
+            value = Exp(value);
+    }
+
     /// <summary>The natural logarithm; NaN below 0.</summary>
     public static double Log(double x)
     {
@@ -179,7 +201,30 @@ public static class PortableMath
         return p * PowerOfTwo(half) * PowerOfTwo((int)n - half);
     }
 
+    // The steps of the scalar function, for |x| < 750.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<double> ExpInRange(Vector256<double> x)
+    {
+        var rounder = Vector256.Create(Rounder);
+        var one = Vector256<double>.One;
+        var shifted = Vector256.FusedMultiplyAdd(x, Vector256.Create(Log2E), rounder);
+        var n = shifted - rounder;
+        var first = Vector256.FusedMultiplyAdd(n, Vector256.Create(-Ln2), x);
+        var r = Vector256.FusedMultiplyAdd(n, Vector256.Create(-Ln2Low), first);
+        var low = Vector256.FusedMultiplyAdd(n, Vector256.Create(-Ln2Low), first - r);
+        var polynomial = Vector256<double>.Zero;
+        foreach (var term in ExpTerms)
+            polynomial = Vector256.FusedMultiplyAdd(polynomial, r, Vector256.Create(term));
+        var sum = one + r;
+        var rest = r * r * polynomial;
+        var p = sum + (one - sum + r + Vector256.FusedMultiplyAdd(sum + rest, low, rest));
+        var exponent = shifted.AsInt64() - rounder.AsInt64();
+        var half = exponent >> 1;
+        return p * (one.AsInt64() + (half << 52)).AsDouble() * (one.AsInt64() + ((exponent - half) << 52)).AsDouble();
+    }
+
     // ln x = log + low for a positive finite x, with about 66 bits: x = 2ⁿ·m, √½ ≤ m < √2, ln m = 2 artanh s, s = (m − 1) / (m + 1).
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static (double Log, double Low) LogParts(double x)
     {
         var (bits, n) = (BitConverter.DoubleToInt64Bits(x), 0);

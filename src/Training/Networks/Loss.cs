@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Starling.Training.Networks;
 
 /// <summary>The losses: their derivative in float32 for training, their value in double for evaluation.</summary>
@@ -47,42 +49,92 @@ internal static class Loss
     public static void Evaluate(
         LossKind kind, ReadOnlySpan<double> z, int width, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
     {
-        var losses = into.Losses.AsSpan(start, rows.Length);
-        var correct = into.Correct.AsSpan(start, rows.Length);
-        Span<double> ofClasses = stackalloc double[2];
+        switch (kind)
+        {
+            case LossKind.CrossEntropy:
+                EvaluateCrossEntropy(z, width, data, rows, into, start);
+                break;
+            case LossKind.Logistic:
+                EvaluateLogistic(z, width, data, rows, into, start);
+                break;
+            default:
+                EvaluateSquaredError(z, width, data, rows, into, start);
+                break;
+        }
+    }
+
+    private static void EvaluateSquaredError(
+        ReadOnlySpan<double> z, int width, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
+    {
         for (var i = 0; i < rows.Length; i++)
         {
-            scoped var outputs = z.Slice(i * width, width);
+            var residual = z[i * width] - data.Targets[rows[i]];
+            into.Losses[start + i] = 0.5 * residual * residual;
+            into.Correct[start + i] = false;
             if (into.ForMetrics)
-                into.Scores[start + i] = kind == LossKind.CrossEntropy ? outputs[^1] - outputs[0] : outputs[0];
-            if (kind == LossKind.Logistic)
-            {
-                ofClasses[1] = outputs[0];
-                outputs = ofClasses;        // softmax over (0, z) is (1 − σ(z), σ(z))
-            }
-
-            if (kind == LossKind.HalfSquaredError)
-            {
-                var residual = outputs[0] - data.Targets[rows[i]];
-                (losses[i], correct[i]) = (0.5 * residual * residual, false);
-                continue;
-            }
-
-            var label = data.Labels[rows[i]];
-            var best = 0;
-            for (var k = 1; k < outputs.Length; k++)
-                best = outputs[k] > outputs[best] ? k : best;
-            var sum = 0.0;
-            foreach (var output in outputs)
-                sum += PortableMath.Exp(output - outputs[best]);
-            (losses[i], correct[i]) = (PortableMath.Log(sum) + outputs[best] - outputs[label], best == label);
-            if (into.ForMetrics)
-                into.Predicted[start + i] = best;
-            if (data.ClassWeights is { } weights)
-                losses[i] *= weights[label];
-            for (var k = 0; k < into.Probabilities.Length; k++)
-                into.Probabilities[k][start + i] = PortableMath.Exp(outputs[k] - outputs[best]) / sum;
+                into.Scores[start + i] = z[i * width];
         }
+    }
+
+    // The softmax over (0, z) is (1 − σ(z), σ(z)).
+    private static void EvaluateLogistic(
+        ReadOnlySpan<double> z, int width, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
+    {
+        var pairs = ArrayPool<double>.Shared.Rent(2 * rows.Length);
+        for (var i = 0; i < rows.Length; i++)
+        {
+            pairs[2 * i] = 0;
+            pairs[(2 * i) + 1] = z[i * width];
+        }
+
+        EvaluateCrossEntropy(pairs, 2, data, rows, into, start);
+        ArrayPool<double>.Shared.Return(pairs);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void EvaluateCrossEntropy(
+        ReadOnlySpan<double> z, int classes, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
+    {
+        var terms = ArrayPool<double>.Shared.Rent(rows.Length * classes);
+        var best = ArrayPool<int>.Shared.Rent(rows.Length);
+        for (var i = 0; i < rows.Length; i++)
+            best[i] = SubtractLargest(z.Slice(i * classes, classes), terms.AsSpan(i * classes, classes));
+        PortableMath.Exponentiate(terms.AsSpan(0, rows.Length * classes));
+        var labels = data.Labels;
+        for (var i = 0; i < rows.Length; i++)
+        {
+            var outputs = z.Slice(i * classes, classes);
+            var label = labels[rows[i]];
+            var sum = 0.0;
+            foreach (var term in terms.AsSpan(i * classes, classes))
+                sum += term;
+            var loss = PortableMath.Log(sum) + outputs[best[i]] - outputs[label];
+            into.Losses[start + i] = data.ClassWeights is { } weights ? loss * weights[label] : loss;
+            into.Correct[start + i] = best[i] == label;
+            if (into.ForMetrics)
+            {
+                into.Predicted[start + i] = best[i];
+                into.Scores[start + i] = outputs[^1] - outputs[0];
+            }
+
+            for (var k = 0; k < into.Probabilities.Length; k++)
+                into.Probabilities[k][start + i] = terms[(i * classes) + k] / sum;
+        }
+
+        ArrayPool<double>.Shared.Return(terms);
+        ArrayPool<int>.Shared.Return(best);
+    }
+
+    // Returns the position of the first largest output.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int SubtractLargest(ReadOnlySpan<double> outputs, Span<double> shifted)
+    {
+        var best = 0;
+        for (var k = 1; k < outputs.Length; k++)
+            best = outputs[k] > outputs[best] ? k : best;
+        for (var k = 0; k < outputs.Length; k++)
+            shifted[k] = outputs[k] - outputs[best];
+        return best;
     }
 
     // Compiled ahead, each maximum would be a call.
