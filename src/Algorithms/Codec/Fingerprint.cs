@@ -79,6 +79,20 @@ public sealed class Fingerprint
         _h3.AsByte().CopyTo(fingerprint[(3 * Lane)..]);
     }
 
+    /// <summary>Whether both give the same fingerprint after any further bytes.</summary>
+    internal bool HasStateOf(Fingerprint other) =>
+        (_h0, _h1, _h2, _h3, _taken) == (other._h0, other._h1, other._h2, other._h3, other._taken)
+        && _begun.AsSpan(0, _filled).SequenceEqual(other._begun.AsSpan(0, other._filled));
+
+    /// <summary>Continues as if it had taken in the other's bytes instead of its own.</summary>
+    internal void CopyFrom(Fingerprint other)
+    {
+        (_h0, _h1, _h2, _h3) = (other._h0, other._h1, other._h2, other._h3);
+        _filled = other._filled;
+        _taken = other._taken;
+        other._begun.CopyTo(_begun, 0);
+    }
+
     /// <summary>Starts another state, without allocating.</summary>
     internal void Reset()
     {

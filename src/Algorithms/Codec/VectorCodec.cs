@@ -19,7 +19,7 @@ internal sealed class VectorCodec : FieldCodec
     {
         var storage = ((Vector)value).Storage;
         if (storage is FlatStorage flat)
-            into.Append(MemoryMarshal.AsBytes(flat.Values));
+            flat.AppendTo(into);
         else if (storage.ComputeChecksum() is { } checksum)
             into.Append(BitConverter.GetBytes(checksum));
         else

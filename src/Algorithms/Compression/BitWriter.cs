@@ -29,13 +29,18 @@ internal ref struct BitWriter(Span<byte> into)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void WriteSigns(ReadOnlySpan<float> values)
     {
-        while (_count == 0 && values.Length >= 8)
+        // Reversing the lanes puts the first number in the highest bit of its byte.
+        var reversal = Vector256.Create(7, 6, 5, 4, 3, 2, 1, 0);
+        var bytes = _into.Slice(_position, _count == 0 ? values.Length / 8 : 0);
+        var groups = MemoryMarshal.Cast<float, Vector256<float>>(values)[..bytes.Length];
+        for (var i = 0; i < groups.Length; i++)
         {
-            var lowFirst = Vector256.GreaterThanOrEqual(Vector256.Create(values), Vector256<float>.Zero).ExtractMostSignificantBits();
-            _into[_position++] = Reversed((byte)lowFirst);
-            values = values[8..];
+            var reversed = Vector256.Shuffle(groups[i], reversal);
+            bytes[i] = (byte)Vector256.GreaterThanOrEqual(reversed, Vector256<float>.Zero).ExtractMostSignificantBits();
         }
 
+        _position += bytes.Length;
+        values = values[(8 * bytes.Length)..];
         foreach (var value in values)
             Write(value >= 0 ? 1u : 0, 1);
     }
@@ -45,13 +50,5 @@ internal ref struct BitWriter(Span<byte> into)
     {
         if (_count > 0)
             Write(0, 8 - _count);
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static byte Reversed(byte bits)
-    {
-        var swapped = ((bits & 0x55) << 1) | ((bits >> 1) & 0x55);
-        swapped = ((swapped & 0x33) << 2) | ((swapped >> 2) & 0x33);
-        return (byte)((swapped << 4) | (swapped >> 4));
     }
 }

@@ -8,6 +8,7 @@ public sealed class Packet
 {
     private readonly IEncoding? _encoding;
     private readonly Vector? _value;
+    private readonly EncodedVector? _encoded;
     private readonly WireBuffer? _buffer;
     private readonly int _offset;
     private readonly int _length;
@@ -23,9 +24,13 @@ public sealed class Packet
     /// <param name="length">Its length in bytes.</param>
     public Packet(WireBuffer buffer, int offset, int length) => (_buffer, _offset, _length) = (buffer, offset, length);
 
+    /// <summary>Creates a packet to send from a vector that is already encoded.</summary>
+    internal Packet(EncodedVector encoded) => (_encoded, _encoding, _length) = (encoded, encoded.Encoding, encoded.Size);
+
     /// <summary>The compressed vector C(u), shape (d).</summary>
     /// <exception cref="InvalidOperationException">The packet was received but has not been opened.</exception>
-    public Vector Value => _value ?? throw new InvalidOperationException("A received packet must be opened before its value is read.");
+    public Vector Value =>
+        _value ?? _encoded?.Decode() ?? throw new InvalidOperationException("A received packet must be opened before its value is read.");
 
     /// <summary>Length on the wire in bytes.</summary>
     public int Size => _value is null ? _length : _encoding!.Size(_value.Length);
@@ -46,6 +51,12 @@ public sealed class Packet
     /// <param name="into">Receives exactly <see cref="Size"/> bytes.</param>
     public void Write(Span<byte> into)
     {
+        if (_encoded is not null)
+        {
+            _encoded.Bytes.CopyTo(into);
+            return;
+        }
+
         if (Value.Storage is FlatStorage flat)
         {
             _encoding!.Write(flat.Values, into);
@@ -106,6 +117,9 @@ public sealed class Packet
         var size = DenseEncoding.Instance.Size(like.Length);
         return new Packet(_buffer!, _offset + (index * size), size).Open(DenseEncoding.Instance, like);
     }
+
+    /// <summary>Whether no element of <see cref="Value"/> is infinite or NaN.</summary>
+    internal bool IsFinite() => _encoded?.IsFinite ?? Value.IsFinite();
 
     private Vector Decode(IEncoding encoding, Vector like)
     {

@@ -102,12 +102,11 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
         if (ctx.Round <= options.WarmupRounds)
             return (state with { Adam = adam }, new(Packet.Dense(g)));
         var segments = Layout(ctx.Problem).Worker;
-        var sum = Vector.Sum((rule.Beta1, adam.M), (1 - rule.Beta1, g), (1, state.E));
-        var p = new Padded(sum, state.PaddingE);                                    // p = β₁ m + (1 − β₁) g_i + e_i
-        var sent = OneBit.Compress(p, segments);                                    // m̂_i = C(p)
-        var e = OneBit.TakeError(p, sent, segments);                                // e_i ← p − m̂_i
+        var error = new Padded(state.E, state.PaddingE);
+        var p = OneBit.Sum((rule.Beta1, adam.M), (1 - rule.Beta1, g), error, segments); // p = β₁ m + (1 − β₁) g_i + e_i
+        var (sent, e) = OneBit.Pack(p, segments);                                       // m̂_i = C(p), e_i ← p − m̂_i
         UploadMetrics.LogNorm(UploadMetrics.Error, e.Value);
-        return (new(adam, e.Value, e.Padding), new(new Packet(sent.Value, new OneBitEncoding(segments, sent.Padding))));
+        return (new(adam, e.Value, e.Padding), new(sent));
     }
 
     public Part Contribute(Upload<Message> upload, RoundContext ctx)

@@ -8,6 +8,9 @@ namespace Starling.Algorithms.Distributed;
 /// <param name="padding">±scale per segment: written, or filled by reading.</param>
 internal sealed class OneBitEncoding(Segment[] segments, float[] padding) : IEncoding
 {
+    // So many numbers stay in the first-level cache between two passes. A multiple of 8, so that each slice starts a byte.
+    private const int SliceLength = 4096;
+
     public int Size(int dim) => checked((sizeof(float) * segments.Length) + segments
         .GroupBy(segment => segment.Tensor)
         .Sum(tensor => BitWriter.SizeOf(tensor.Sum(segment => (long)segment.Length + segment.Padding))));
@@ -17,12 +20,31 @@ internal sealed class OneBitEncoding(Segment[] segments, float[] padding) : IEnc
         var bits = new BitWriter(into[(sizeof(float) * segments.Length)..]);
         for (var i = 0; i < segments.Length; i++)
         {
-            BinaryPrimitives.WriteSingleLittleEndian(into[(sizeof(float) * i)..], MathF.Abs(padding[i]));
             bits.WriteSigns(value.Slice(segments[i].Offset, segments[i].Length));
-            for (var j = 0; j < segments[i].Padding; j++)
-                bits.Write(padding[i] >= 0 ? 1u : 0, 1);
-            if (EndsTensor(i))
-                bits.End();
+            EndSegment(i, ref bits, into);
+        }
+    }
+
+    /// <summary>Writes C(u) as <see cref="Write"/> would, and leaves u − C(u) in u, in one pass over memory.</summary>
+    public void WriteAndSubtract(Span<float> u, Span<byte> into)
+    {
+        var bits = new BitWriter(into[(sizeof(float) * segments.Length)..]);
+        for (var i = 0; i < segments.Length; i++)
+        {
+            var scale = MathF.Abs(padding[i]);
+            for (var start = 0; start < segments[i].Length; start += SliceLength)
+            {
+                var slice = u.Slice(segments[i].Offset + start, Math.Min(SliceLength, segments[i].Length - start));
+
+                // The scale of tiny numbers can round to 0. A negative number then becomes −0, which is sent as not negative.
+                if (scale == 0)
+                    WriteRepeated(ref bits, 1, slice.Length);
+                else
+                    bits.WriteSigns(slice);
+                Elementwise.Map(new SignError(scale), slice, slice, slice);
+            }
+
+            EndSegment(i, ref bits, into);
         }
     }
 
@@ -39,6 +61,12 @@ internal sealed class OneBitEncoding(Segment[] segments, float[] padding) : IEnc
         }
     }
 
+    private static void WriteRepeated(ref BitWriter bits, uint bit, int count)
+    {
+        for (var j = 0; j < count; j++)
+            bits.Write(bit, 1);
+    }
+
     private static bool ReadPadding(ref BitReader bits, int count)
     {
         var positive = 0;
@@ -47,6 +75,15 @@ internal sealed class OneBitEncoding(Segment[] segments, float[] padding) : IEnc
         return positive == 0 || positive == count
             ? positive == count
             : throw new CodecException($"The {count} padding entries of a segment are not equal.");
+    }
+
+    // Writes the segment's scale and padding.
+    private void EndSegment(int i, ref BitWriter bits, Span<byte> into)
+    {
+        BinaryPrimitives.WriteSingleLittleEndian(into[(sizeof(float) * i)..], MathF.Abs(padding[i]));
+        WriteRepeated(ref bits, padding[i] >= 0 ? 1u : 0, segments[i].Padding);
+        if (EndsTensor(i))
+            bits.End();
     }
 
     private bool EndsTensor(int i) => i + 1 == segments.Length || segments[i + 1].Tensor != segments[i].Tensor;

@@ -84,6 +84,14 @@ internal readonly struct SignOf(float scale) : IElementwise
     public float Invoke(float x, float y) => x >= 0 ? scale : -scale;
 }
 
+/// <summary>x − scale·sgn(x).</summary>
+internal readonly struct SignError(float scale) : IElementwise
+{
+    public Vector512<float> Invoke(Vector512<float> x, Vector512<float> y) => x - new SignOf(scale).Invoke(x, x);
+
+    public float Invoke(float x, float y) => x - new SignOf(scale).Invoke(x, x);
+}
+
 internal readonly struct Maximum : IElementwise
 {
     public Vector512<float> Invoke(Vector512<float> x, Vector512<float> y) => Vector512.Max(x, y);

@@ -29,6 +29,32 @@ internal static class Reductions
         return sum;
     }
 
+    /// <summary>Sets y ← a·x + b·y + z, and returns Σ y_j². The sum is bit-identical to that of <see cref="Dot"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static double SumAndSquare(float a, ReadOnlySpan<float> x, float b, Span<float> y, ReadOnlySpan<float> z)
+    {
+        var low = Vector512<double>.Zero;
+        var high = Vector512<double>.Zero;
+        var i = 0;
+        for (; i + 16 <= y.Length; i += 16)
+        {
+            var p = (Vector512.Create(x[i..]) * a) + (Vector512.Create<float>(y[i..]) * b) + Vector512.Create(z[i..]);
+            p.CopyTo(y[i..]);
+            var (pl, ph) = Vector512.Widen(p);
+            low += pl * pl;
+            high += ph * ph;
+        }
+
+        var sum = Fold(low + high);
+        for (; i < y.Length; i++)
+        {
+            y[i] = (x[i] * a) + (y[i] * b) + z[i];
+            sum += (double)y[i] * y[i];
+        }
+
+        return sum;
+    }
+
     /// <summary>Σ (x_j − y_j)², from differences in double.</summary>
     public static double SquaredDistance(ReadOnlySpan<float> x, ReadOnlySpan<float> y)
     {
