@@ -245,6 +245,8 @@ export OMP_WAIT_POLICY=passive
 export DOTNET_EnableWriteXorExecute=0
 # The tool has these settings anyway. They also suit the compiler, MSBuild and the test platform. The number is hexadecimal.
 export DOTNET_TC_CallCountThreshold=3E8 DOTNET_gcServer=0 DOTNET_gcConcurrent=0
+# No core is idle here, so replaying the tool's start-up profiles would only add work. The number is hexadecimal.
+export DOTNET_MultiCoreJitMinNumCpus=FFFF
 # By default, the test platform abandons its host after 0.1 s, and the host's CPU time is not counted.
 export VSTEST_TESTHOST_SHUTDOWN_TIMEOUT=10000
 # Python workers start as forks of a process that has imported PyTorch. Set STARLING_TEST_FORKS to the empty string for ordinary workers.

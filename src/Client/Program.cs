@@ -1,3 +1,4 @@
+StartupProfile.Start(args);
 BundledOpenSsl.LoadIfNeeded();
 Screen.DisableEscapesInNotebook();
 try

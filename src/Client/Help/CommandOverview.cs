@@ -55,6 +55,21 @@ internal static class CommandOverview
         ]),
     ];
 
+    /// <summary>Whether a word names a command.</summary>
+    public static bool IsCommand(string word)
+    {
+        foreach (var (_, entries) in _groups)
+        {
+            foreach (var (name, _) in entries)
+            {
+                if (name == word)
+                    return !name.StartsWith('-');
+            }
+        }
+
+        return false;
+    }
+
     public static void Write(TerminalWriter output)
     {
         output.WriteLine("Description:");
