@@ -9,6 +9,7 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
     private readonly BlockDivider _divider = new(silo.Cluster.Here, keepsRanges: setup.Federated.KeepsClientState);
     private readonly OtherSilos _others = new(setup.Federated.Sums, silo, grains, log);
     private readonly int _blocks = new Blocks(setup.Clients).Count;
+    private readonly double _secondsPerState = setup.Federated.KeepsClientState ? StatePlacement.EstimateMoveSeconds(setup) : 0;
 
     /// <summary>Whether an experiment's next synchronous round runs as assignments instead of client grains.</summary>
     public static bool AreUsed(RunSetup setup, SiloResources silo) => !silo.Options.UsesClientGrains
@@ -22,17 +23,25 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
     {
         Payload.Join(message.Payloads, isDirect: true);
         var work = new Work[_blocks];
+        var moveSeconds = new double[_blocks];
         foreach (var order in orders)
+        {
             work[order.Block] = Work.From(setup, order.Participants.Select(who => who.Client));
+            moveSeconds[order.Block] = _secondsPerState * order.Participants.Count(who => who.StateRound > 0);
+        }
 
+        // A block that is handed over takes its states along, and they return in the next round. Counting that as message time makes
+        // silos of earlier versions consider it too.
+        var handoverSeconds = 2 * _secondsPerState * orders.Average(order => order.Participants.Length);
         var at = orders[0].At;
         var silos = new RoundSilos(at.Experiment, at.Silos, setup.Clients, silo.Cluster);
 
         // The other silos first: their orders leave before this one's threads take its cores.
         var round = new SharedRound(setup, silo, _others, message, orders, cancellation);
-        var parts = await Task.WhenAll(_divider.Divide(work, silos.Live).GroupBy(branch => branch.Silo)
+        var plan = _divider.Divide(work, silos.Live, _secondsPerState > 0 ? moveSeconds : null);
+        var parts = await Task.WhenAll(plan.GroupBy(branch => branch.Silo)
             .OrderBy(branches => branches.Key == silo.Cluster.Here)
-            .Select(branches => round.Do(branches.Key, branches, _divider.Pace(branches.Key).SecondsPerMessage)));
+            .Select(branches => round.Do(branches.Key, branches, _divider.Pace(branches.Key).SecondsPerMessage + handoverSeconds)));
         Array.ForEach(parts, Learn);
         var results = await round.Complete([.. parts.SelectMany(part => part.Results)]);
 

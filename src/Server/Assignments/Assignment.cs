@@ -57,7 +57,7 @@ internal sealed class Assignment
         var samples = isShared ? BlockByBlock() : _setup.Data.Partition.Count;
         await Task.WhenAll(devices.Select(device => TrainAll(device.Trainers, device.Experiment, device.Clients, samples, cancellation)));
         _states?.Write();
-        return new(Reports(), _threads, _silo.Time.GetElapsedTime(begin).TotalSeconds);
+        return new(Reports(), _threads, _silo.Time.GetElapsedTime(begin).TotalSeconds - Backlog.FetchSeconds);
     }
 
     private Task TrainAll(
@@ -92,7 +92,8 @@ internal sealed class Assignment
         var order = new ClientRequest(_branches[branch].At, _branches[branch].Block, who, _message, false, 0, []);
         try
         {
-            var result = SimulatedClient.Work(experiment, order, objective, _silo.Holders, _states, cancellation);
+            var result = SimulatedClient.Work(
+                experiment, order, objective, _silo.Holders, _states, cancellation, () => Backlog.EndFetch(place));
             _results[place] = result with { Message = null };
             _reductions[branch].Add(client, result.Samples, result.Message!.Buffer);
         }
@@ -130,8 +131,8 @@ internal sealed class Assignment
 /// <summary>What a silo has made of its assignment.</summary>
 /// <param name="Branches">One per order; where blocks were handed over, one per branch that is left of it.</param>
 /// <param name="Threads">Clients that the silo trains at a time.</param>
-/// <param name="WorkSeconds">From the first client's start to the last sum.</param>
-/// <param name="Seconds">From another silo: the same, with what it did before and after.</param>
+/// <param name="WorkSeconds">From the first client's start to the last sum, without the waits for states.</param>
+/// <param name="Seconds">From another silo: the whole time, with what it did before and after.</param>
 /// <param name="Sums">From another silo: the encoded sums of the branches, which then have none; null for one with a failure.</param>
 [GenerateSerializer]
 [Immutable]

@@ -17,6 +17,11 @@ internal sealed class Backlog((int Block, long Samples)[] clients, int blocks, i
     // Seconds since the start; 0 where that has not happened.
     private readonly (double Begin, double End)[] _times = new (double, double)[clients.Length];
 
+    private readonly double[] _fetchSeconds = new double[clients.Length];
+
+    /// <summary>About how much of the assignment's time was spent waiting for states. Read it when all clients have ended.</summary>
+    public double FetchSeconds => _fetchSeconds.Sum() / Math.Max(1, Math.Min(threads, _times.Count(times => times.Begin > 0)));
+
     private double Now => Math.Max(time.GetElapsedTime(_start).TotalSeconds, 1e-9);
 
     /// <summary>A thread takes up a client; false if its block was handed over.</summary>
@@ -27,6 +32,14 @@ internal sealed class Backlog((int Block, long Samples)[] clients, int blocks, i
             return false;
         _times[place].Begin = Now;
         return true;
+    }
+
+    /// <summary>The client's state has arrived. The wait for it says nothing about the silo's speed, so the client begins now.</summary>
+    public void EndFetch(int place)
+    {
+        var now = Now;
+        _fetchSeconds[place] = now - _times[place].Begin;
+        _times[place].Begin = now;
     }
 
     /// <summary>The thread is done with it.</summary>

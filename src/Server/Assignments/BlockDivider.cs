@@ -17,16 +17,23 @@ internal sealed class BlockDivider(string here, bool keepsRanges)
     // Pairs of blocks that are tried in each other's place, at most. Where there are more, single blocks are small enough.
     private const int MostExchanges = 49;
 
+    // A lent range is also tried as if its silo were this much slower, because a shorter range may need fewer sums.
+    private const double Slowdown = 1.4;
+
     private readonly Dictionary<string, SiloPace> _paces = [];
+    private readonly StatePlacement _states = new();
 
     /// <summary>The branches of the next round, ascending, each with its silo.</summary>
     /// <param name="blocks">The work of all blocks; at least one has some.</param>
     /// <param name="silos">The live silos.</param>
-    public List<Branch> Divide(Work[] blocks, IEnumerable<string> silos)
+    /// <param name="moveSeconds">For each block, the time to move its participants' states to another silo. Null if there are none.</param>
+    public List<Branch> Divide(Work[] blocks, IEnumerable<string> silos, double[]? moveSeconds = null)
     {
         string[] names = [here, .. silos.Where(silo => silo != here && Pace(silo).IsWorthAsking()).Order(StringComparer.Ordinal)];
         var paces = Array.ConvertAll(names, silo => Pace(silo).Or(Pace(here)));
         var owners = Soonest(blocks, paces);
+        if (moveSeconds is not null)
+            owners = _states.ChooseOwners(owners, names, moveSeconds, plan => Seconds(plan, blocks, paces));
         for (var silo = 1; silo < names.Length; silo++)
             Pace(names[silo]).Placed(isUsed: owners.Contains(silo));
         var branches = new List<Branch>();
@@ -45,15 +52,19 @@ internal sealed class BlockDivider(string here, bool keepsRanges)
         var best = Ranges(blocks, speeds, [0]);
         for (var count = 2; count < 2 * speeds.Length; count *= 2)
         {
-            int[] silos = [.. fastest.Take(count).Order()];
+            // A range from block 0 needs the fewest sums. This silo sends none, so it comes last.
+            int[] silos = [.. fastest.Take(count).Skip(1).Order(), 0];
             int[][] plans = keepsRanges
-                ? [Ranges(blocks, speeds, silos)]
+                ? [Ranges(blocks, speeds, silos), Ranges(blocks, SlowLentSilos(speeds), silos)]
                 : [Improved(Ranges(blocks, speeds, silos), blocks, speeds), Improved(LongestFirst(blocks, speeds, silos), blocks, speeds)];
             best = plans.Prepend(best).MinBy(owners => Seconds(owners, blocks, speeds))!;
         }
 
         return best;
     }
+
+    private static Speed[] SlowLentSilos(Speed[] speeds) =>
+        [speeds[0], .. speeds[1..].Select(speed => speed with { SecondsPerSample = Slowdown * speed.SecondsPerSample })];
 
     // A block belongs to the range in which the middle of its work lies.
     private static int[] Ranges(Work[] blocks, Speed[] speeds, int[] silos)

@@ -4,10 +4,6 @@ namespace Starling.Server.Assignments;
 /// <param name="codec">Of the experiment's sums.</param>
 internal sealed class OtherSilos(StateCodec codec, SiloResources silo, IGrainFactory grains, ILogger log)
 {
-    // A silo is asked so often whether it is still at work. At the first "no" its answer may be under way.
-    private static readonly TimeSpan _interval = TimeSpan.FromSeconds(1);
-    private const int MostMissed = 2;
-
     /// <summary>Has a silo do an assignment.</summary>
     /// <returns>Its answer, whose sums may not be here yet; null if it fails.</returns>
     public Task<AssignmentResult?> Do(string at, SiloRequest order, CancellationToken cancellation) =>
@@ -41,21 +37,8 @@ internal sealed class OtherSilos(StateCodec codec, SiloResources silo, IGrainFac
         }
     }
 
-    // A connection that breaks may take the order or the answer along, while both silos live.
-    private async Task<AssignmentResult> Ask(IAssignmentGrain grain, SiloRequest order, CancellationToken cancellation)
-    {
-        var answer = grain.Do(order);
-        answer.Ignore();
-        for (var missed = 0; missed < MostMissed; missed = await grain.IsAt(order.Blocks[0].At) ? 0 : missed + 1)
-        {
-            await ((Task)answer).WaitAsync(_interval, silo.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (answer.IsCompleted)
-                return await answer;
-            cancellation.ThrowIfCancellationRequested();
-        }
-
-        return answer.IsCompleted ? await answer : throw new OrleansException("The request to the silo, or its response, was lost.");
-    }
+    private async Task<AssignmentResult> Ask(IAssignmentGrain grain, SiloRequest order, CancellationToken cancellation) =>
+        await LongCall.WaitAsync(grain.Do(order), () => grain.IsAt(order.Blocks[0].At), silo.Time, cancellation);
 
     private async Task<AssignmentResult> Decoded(AssignmentResult result)
     {

@@ -30,6 +30,9 @@ internal sealed class SiloPace
     /// <summary>Its speed; where that is unknown the other's, with messages that take no time.</summary>
     public Speed Or(SiloPace other) => _speed ?? other._speed ?? new(1, 1, 0);
 
+    /// <summary>Its speed, or an estimate where that is unknown.</summary>
+    public Speed Or(Speed estimate) => _speed ?? estimate;
+
     /// <summary>Whether it got an assignment in the next round.</summary>
     public void Placed(bool isUsed)
     {

@@ -17,7 +17,11 @@ internal sealed class CommittedRun
     {
         (Experiment, _store, _roundsRun) = (experiment, context.Silo.Store, roundsDone);
         var threads = Math.Min(experiment.MaxThreads, Environment.ProcessorCount);
-        var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train) { Cancellation = experiment.Unloaded };
+        var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train)
+        {
+            Cancellation = experiment.Unloaded,
+            Sharing = EvaluationKey.ExistsFor(experiment) ? new SharedEvaluation(experiment, context, threads) : null,
+        };
         Outputs = new(Setup, _store, experiment.Id);
         if (RoundEngine.IsAsynchronous(Setup))
         {

@@ -27,6 +27,9 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
 
     public RunSetup Setup { get; } = setup;
 
+    /// <inheritdoc cref="SiloReporter.MatchesSubmission"/>
+    public bool MatchesSubmission { get; init; }
+
     public GossipPlans Gossip { get; } = new(setup);
 
     /// <summary>What external clients are welcomed with: the experiment without data and file names, and x₀.</summary>

@@ -85,7 +85,7 @@ internal sealed class LoadedExperiments(
         var setup = ExperimentSetup.Load(experiment, target);
         store.CompareKernels(id, submission, setup);
         reporter.ReportSetup(submission, setup);
-        var loaded = new LoadedExperiment(id, setup, store, folder, stopping);
+        var loaded = new LoadedExperiment(id, setup, store, folder, stopping) { MatchesSubmission = reporter.MatchesSubmission };
         forgotten.Register(loaded.Unload);
         return loaded;
     }

@@ -13,13 +13,17 @@ internal sealed class SiloReporter(ExperimentStore store, string id, string silo
     private RecordKey? _key;
     private bool _isOutdated;
 
+    /// <summary>Whether <see cref="ReportSetup"/> has found the data, the model and the C# code of the submission.</summary>
+    public bool MatchesSubmission { get; private set; }
+
     /// <summary>Stores the report once the experiment is loaded. Without Python and without a difference, there is none.</summary>
     public void ReportSetup(Submission submission, RunSetup setup)
     {
         var keys = SetupKeys.ListDiffering(submission.Resolved, setup.File.Text);
         var signature = setup.File.NeedsProgram ? setup.File.Program?.PythonSignature : null;
         var assemblies = UserAssemblies.ListDiffering(UserAssemblies.ListVersions(setup.Experiment), submission.Assemblies);
-        if (keys.Count == 0 && signature is null && assemblies.Length == 0)
+        MatchesSubmission = keys.Count == 0 && assemblies.Length == 0;
+        if (MatchesSubmission && signature is null)
             return;
         foreach (var assembly in assemblies)
             log?.OtherBuild(id, assembly);

@@ -54,4 +54,8 @@ internal sealed record SiloResources(
 
 /// <summary>How the aggregators on a silo run their clients.</summary>
 /// <param name="UsesClientGrains">Whether every simulated client runs as its own grain, even where assignments could be used.</param>
-internal sealed record ExecutionOptions(bool UsesClientGrains);
+internal sealed record ExecutionOptions(bool UsesClientGrains)
+{
+    /// <summary>An evaluation that takes less time on the home silo is not worth a message with the model.</summary>
+    public double MinSharedEvaluationSeconds { get; init; } = 0.03;
+}

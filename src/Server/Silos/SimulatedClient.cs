@@ -7,15 +7,17 @@ internal static class SimulatedClient
     /// <param name="objective">The objective that belongs to the thread.</param>
     /// <param name="batch">Collects the state for a batched write, or null to write it immediately.</param>
     /// <param name="cancellation">Checked before each local step.</param>
+    /// <param name="stateFetched">Is called when the client's state is here, before the training starts.</param>
     public static ClientResult Work(
         LoadedExperiment experiment, ClientRequest order, ClientObjective objective, Holders holders, StateBatch? batch,
-        CancellationToken cancellation)
+        CancellationToken cancellation, Action? stateFetched = null)
     {
         cancellation.ThrowIfCancellationRequested();
         if (order.Block != ClientRequest.Scheduled)
             experiment.States.BeginRound(order.At.Round);
         var setup = experiment.Setup;
         using var state = experiment.States.Borrow(order.Who, holders);
+        stateFetched?.Invoke();
         var update = ClientStep.Train(setup, order.Who.Client, state?.Value, order.Message!.ToBroadcast(), objective, cancellation);
         var result = ClientResult.From(order.At, update);
         if (update.State is null)

@@ -63,6 +63,9 @@ internal static partial class Log
     [LoggerMessage(20, LogLevel.Warning, "Experiment {Experiment}: this silo takes over the work of {Silo} in round {Round}: {Reason}")]
     public static partial void AssignmentTakenOver(this ILogger log, string experiment, int round, string silo, string reason);
 
+    [LoggerMessage(76, LogLevel.Warning, "Experiment {Experiment}: this silo takes over the evaluation of {Silo}: {Reason}")]
+    public static partial void EvaluationTakenOver(this ILogger log, string experiment, string silo, string reason);
+
     [LoggerMessage(21, LogLevel.Warning,
         "Experiment {Experiment}: a request of round {Round} to {Receiver} has no response after {Seconds:F0} s; it will be resent "
         + "if it was lost")]

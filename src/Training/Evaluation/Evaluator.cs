@@ -46,7 +46,14 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     internal SampleResults EvaluateClients(Vector x, Dataset data, ReadOnlyMemory<int> rows, int[] counts, SampleResults into) =>
         InPieces(data, rows, into, (network, piece, start) => EvaluatePiece(network, x, data, piece.Span, into, start), counts);
 
-    private void EvaluatePiece(INetwork network, Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
+    /// <summary>Evaluates at most <see cref="INetwork.Capacity"/> samples on the calling thread.</summary>
+    /// <param name="network">The thread's network.</param>
+    /// <param name="x">Parameters, shape (d).</param>
+    /// <param name="data">The data set.</param>
+    /// <param name="rows">Indices of samples.</param>
+    /// <param name="into">Receives the results.</param>
+    /// <param name="start">The position of the first result.</param>
+    internal void EvaluatePiece(INetwork network, Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
     {
         if (UsesFloat32 && network is DenseNetwork dense)
             dense.EvaluateInFloat32(x, data, rows, into, start);

@@ -24,6 +24,8 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     /// <inheritdoc/>
     public int SampleCount => _samples.Length;
 
+    internal INetwork Network => network;
+
     ILayers? IObjective.Layers => model.Layers.Length > 0 ? this : null;
 
     bool IObjective.HasOwnTraining => model.HasOwnTraining;

@@ -52,6 +52,21 @@ public sealed class BacklogTests
     }
 
     [Fact]
+    public void TheWaitForAState_DoesNotMakeASiloLookSlow()
+    {
+        var backlog = new Backlog([.. Enumerable.Repeat(10L, 9).Index()], 9, 1, _time);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        backlog.TryBegin(0);
+        _time.Advance(TimeSpan.FromSeconds(50));
+        backlog.EndFetch(0);
+        _time.Advance(TimeSpan.FromSeconds(10));
+        backlog.End(0);
+
+        Assert.Equal(50, backlog.FetchSeconds, 6);
+        Assert.Equal(4, backlog.HandOver(_same).Length);
+    }
+
+    [Fact]
     public async Task ABlock_IsBegunOrHandedOver_NeverBoth()
     {
         for (var trial = 0; trial < 2000; trial++)

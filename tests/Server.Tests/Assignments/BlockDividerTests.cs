@@ -12,7 +12,11 @@ public sealed class BlockDividerTests
 
     [Fact]
     public void EqualSilos_GetAHalfEach_AndSendOneSum() =>
-        Assert.Equal([new(0, 16, "here"), new(16, 16, "other")], Known(1, 1, 1e-3).Divide(Equal(32), _two));
+        Assert.Equal([new(0, 16, "other"), new(16, 16, "here")], Known(1, 1, 1e-3).Divide(Equal(32), _two));
+
+    [Fact]
+    public void OfTenBlocksWithStates_TheLentSiloGetsFour_WhichNeedOneSum() =>
+        Assert.Equal([new(0, 4, "other")], Known(1, 1, 0.8, keepsRanges: true).Divide(Equal(10), _two).Where(branch => branch.Silo == "other"));
 
     [Theory]
     [InlineData(3, 1)]
@@ -26,7 +30,7 @@ public sealed class BlockDividerTests
         Work[] blocks = [new(5, 5), new(4, 4), new(1, 1), new(2, 2)];
 
         Assert.Equal([6, 6], Loads(Known(1, 1, 1e-3).Divide(blocks, _two), blocks));
-        Assert.Equal([5, 7], Loads(Known(1, 1, 1e-3, keepsRanges: true).Divide(blocks, _two), blocks));
+        Assert.Equal([7, 5], Loads(Known(1, 1, 1e-3, keepsRanges: true).Divide(blocks, _two), blocks));
     }
 
     [Fact]
