@@ -40,6 +40,9 @@ internal static class CommandBenchmark
     /// <summary>The names of the experiment files, without their extension.</summary>
     public static string[] Experiments => Array.ConvertAll(_commands, command => command.Experiment);
 
+    /// <summary>Those of the six core algorithms.</summary>
+    public static string[] CoreExperiments => Experiments[..6];
+
     /// <summary>Times the selected commands and their scripts. The others keep the rows that the page has.</summary>
     /// <exception cref="StarlingException">A dependency is missing, a program fails, or a script's work is not Starling's.</exception>
     public static async Task<string> RunAsync(string[] selected, int threads, int runs, CancellationToken cancellation)

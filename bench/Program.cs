@@ -40,13 +40,16 @@ benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
 benchmarks.Add(LoadBenchmark.Name, LoadBenchmark.RunAsync);
 benchmarks.Add(TimeBenchmark.Name, TimeBenchmark.RunAsync);
 
-string[] known = [.. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name, CommandBenchmark.Name, CommandBenchmark.TwoThreads];
+string[] known =
+[
+    .. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name, CommandBenchmark.Name, CommandBenchmark.TwoThreads, ClusterBenchmark.Name,
+];
 var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => known };
 names.AcceptOnlyFromAmong(known);
 string[] experiments = [.. CoreBenchmark.Experiments.Union(CommandBenchmark.Experiments)];
 var only = new Option<string[]>("--only")
 {
-    Description = "With commands or core: measure this experiment, and keep the results of the others. Can be repeated.",
+    Description = "With commands, cluster or core: measure this experiment, and keep the results of the others. Can be repeated.",
     DefaultValueFactory = _ => experiments,
 };
 only.AcceptOnlyFromAmong(experiments);
@@ -59,13 +62,14 @@ modules.AcceptOnlyFromAmong(ModuleBenchmark.Modules);
 var runs = new Option<int?>("--runs")
 {
     Description = "Number of runs of each program, an integer >= 1. The programs run alternately. "
-        + "The default is 7, or 9 for modules and 3 for commands. The core benchmark always runs once.",
+        + "The default is 7, or 9 for modules and 3 for commands and cluster. The core benchmark always runs once.",
     HelpName = "N",
 };
 var printOnly = new Option<bool>("--print-only") { Description = "Print the results, and update no page." };
 var command = new RootCommand(
     "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md or bench/README.md.\n"
     + "bench/run commands times eight whole commands against plain PyTorch scripts.\n"
+    + "bench/run cluster times the six core commands on one silo and on two.\n"
     + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules, printOnly };
 command.SetAction(async (parsed, cancellation) =>
 {
@@ -74,12 +78,13 @@ command.SetAction(async (parsed, cancellation) =>
     benchmarks.Add(ModuleBenchmark.Name, (count, token) => ModuleBenchmark.RunAsync(parsed.GetValue(modules)!, count, token));
     benchmarks.Add(CommandBenchmark.Name, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, threads: 1, count, token));
     benchmarks.Add(CommandBenchmark.TwoThreads, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, threads: 2, count, token));
+    benchmarks.Add(ClusterBenchmark.Name, (count, token) => ClusterBenchmark.RunAsync(parsed.GetValue(only)!, count, token));
     foreach (var name in parsed.GetValue(names)!)
     {
         var defaultRuns = name switch
         {
             ModuleBenchmark.Name => ModuleBenchmark.DefaultRuns,
-            CommandBenchmark.Name or CommandBenchmark.TwoThreads => CommandBenchmark.DefaultRuns,
+            CommandBenchmark.Name or CommandBenchmark.TwoThreads or ClusterBenchmark.Name => CommandBenchmark.DefaultRuns,
             _ => 7,
         };
         var count = Math.Max(1, parsed.GetValue(runs) ?? defaultRuns);

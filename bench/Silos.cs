@@ -67,16 +67,19 @@ internal sealed class Silos : IDisposable
         if (sent.ExitCode != 0)
             throw new StarlingException($"{experiment} was refused: {sent.Error}");
         await (clients?.Invoke(_urls.Value.Grpc) ?? Task.CompletedTask);
-        var (url, state) = ($"{_urls.Value.Http}/v1/experiments/{sent.Output.Trim()}", default(JsonElement));
+        var id = sent.Output.Trim();
         await UntilAsync($"the end of {experiment}", async () =>
-            (state = await _http.GetFromJsonAsync<JsonElement>(url, cancellation)).GetProperty("state").GetString()
-                is not ("queued" or "running"), cancellation);
-        if (state.GetProperty("state").GetString() != "complete")
-            throw new StarlingException($"{experiment} did not complete: {state}");
-        var path = Path.Combine(_folder.FullName, "metrics.csv");
-        await File.WriteAllBytesAsync(path, await _http.GetByteArrayAsync($"{url}/files/metrics.csv", cancellation), cancellation);
-        var peak = _processes.Max(process => Programs.PeakOf(process.Id));
-        return Measurement.Of(MetricsCsv.Read(path), clock.Elapsed.TotalSeconds, peak, state.GetProperty("final_hash").GetString());
+            (await ReadStatusAsync(id, cancellation)).GetProperty("state").GetString() is not ("queued" or "running"), cancellation);
+        return await ReadMeasurementAsync(id, clock.Elapsed.TotalSeconds, cancellation);
+    }
+
+    /// <summary>Times <c>starling submit --watch</c> from the start of the process to its end.</summary>
+    /// <exception cref="StarlingException">The experiment was rejected, or did not complete.</exception>
+    public async Task<Measurement> WatchAsync(string experiment, CancellationToken cancellation)
+    {
+        var ended = await Programs.RequireAsync(
+            [Checkout.Tool, "submit", experiment, "--watch", "--quiet", "--server", _urls!.Value.Grpc], cancellation);
+        return await ReadMeasurementAsync(ended.Output.Split('\n')[0], ended.Seconds, cancellation);
     }
 
     public void Dispose()
@@ -90,6 +93,21 @@ internal sealed class Silos : IDisposable
 
         _http.Dispose();
         _folder.Delete(recursive: true);
+    }
+
+    private Task<JsonElement> ReadStatusAsync(string id, CancellationToken cancellation) =>
+        _http.GetFromJsonAsync<JsonElement>($"{_urls!.Value.Http}/v1/experiments/{id}", cancellation);
+
+    private async Task<Measurement> ReadMeasurementAsync(string id, double seconds, CancellationToken cancellation)
+    {
+        var status = await ReadStatusAsync(id, cancellation);
+        if (status.GetProperty("state").GetString() != "complete")
+            throw new StarlingException($"{id} did not complete: {status}");
+        var path = Path.Combine(_folder.FullName, "metrics.csv");
+        var metrics = await _http.GetByteArrayAsync($"{_urls!.Value.Http}/v1/experiments/{id}/files/metrics.csv", cancellation);
+        await File.WriteAllBytesAsync(path, metrics, cancellation);
+        var peak = _processes.Max(process => Programs.PeakOf(process.Id));
+        return Measurement.Of(MetricsCsv.Read(path), seconds, peak, status.GetProperty("final_hash").GetString());
     }
 
     private async Task AddAsync(IReadOnlyList<string> prefix, string? database, CancellationToken cancellation)
