@@ -109,9 +109,10 @@ internal static unsafe class TiledMatMul<L, V, T>
         }
     }
 
-    // Panels of the width of a tile, one after the other. What pads the last one does not matter.
+    // Panels of the width of a tile, one after the other.
     private static void Pack(T* from, Matrix b, int k, int columns, T* panels)
     {
+        ClearPadding(k, columns, panels);
         if (b.Column != 1)
         {
             for (var j = 0; j < columns; j += Wide, from += Wide * b.Column, panels += Wide * (nint)k)
@@ -130,6 +131,17 @@ internal static unsafe class TiledMatMul<L, V, T>
 
             new Span<T>(from + j, columns - j).CopyTo(new((T*)to, columns - j));
         }
+    }
+
+    // The lanes behind the last column are multiplied too. No result uses them, but a subnormal number that earlier work has left there
+    // makes a product several times as slow.
+    private static void ClearPadding(int k, int columns, T* panels)
+    {
+        if (columns % L.Count == 0)
+            return;
+        var lastVector = panels + (columns / Wide * Wide * (nint)k) + (columns % Wide / L.Count * L.Count);
+        for (var p = 0; p < k; p++, lastVector += Wide)
+            L.Store(default, (byte*)lastVector);
     }
 
     private static void MultiplyTiles(int m, int n, int k, T alpha, Matrix a, Matrix b, T beta, Matrix c)
