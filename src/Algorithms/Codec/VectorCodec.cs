@@ -19,7 +19,7 @@ internal sealed class VectorCodec : FieldCodec
     {
         var storage = ((Vector)value).Storage;
         if (storage is FlatStorage flat)
-            flat.AppendTo(into);
+            FingerprintCache.Append(flat, into);
         else if (storage.ComputeChecksum() is { } checksum)
             into.Append(BitConverter.GetBytes(checksum));
         else

@@ -7,8 +7,8 @@ public sealed class FlatStorage : VectorStorage
     private readonly int _offset;
     private readonly bool _isReadOnly;
 
-    // Null if the block was never shared.
-    private SharedBlock? _shared;
+    // The number of storages that own the block together, or null if it was never shared.
+    private StrongBox<int>? _owners;
 
     /// <summary>Rents memory with undefined content.</summary>
     /// <param name="length">Number of elements d.</param>
@@ -23,19 +23,22 @@ public sealed class FlatStorage : VectorStorage
         (_block, _offset, Length, IsView, _isReadOnly) = (block, offset, length, true, isReadOnly);
     }
 
-    private FlatStorage(FloatBlock block, int length, SharedBlock shared)
+    private FlatStorage(FloatBlock block, int length, StrongBox<int> owners)
     {
         _block = block;
         Length = length;
-        _shared = shared;
+        _owners = owners;
         _isReadOnly = true;
     }
 
     /// <inheritdoc/>
     public override int Length { get; }
 
+    /// <summary>Identifies the constant numbers of a storage that <see cref="Share"/> has returned. Otherwise it is null.</summary>
+    internal object? SharingKey => _isReadOnly ? _owners : null;
+
     /// <summary>The memory, if this storage is its only owner.</summary>
-    internal FloatBlock? Owned => IsView || _shared is not null ? null : _block;
+    internal FloatBlock? Owned => IsView || _owners is not null ? null : _block;
 
     /// <summary>Whether the numbers belong to a message or to another storage, and do not last.</summary>
     public bool IsView { get; }
@@ -68,7 +71,7 @@ public sealed class FlatStorage : VectorStorage
     /// <inheritdoc/>
     public override void Recycle()
     {
-        if (!IsView && (_shared is null || _shared.RemoveOwner() == 0))
+        if (!IsView && (_owners is null || Interlocked.Decrement(ref _owners.Value) == 0))
             FloatPool.Return(_block);
     }
 
@@ -85,18 +88,9 @@ public sealed class FlatStorage : VectorStorage
             return copy;
         }
 
-        var shared = LazyInitializer.EnsureInitialized(ref _shared, () => new());
-        shared.AddOwner();
-        return new(_block, Length, shared);
-    }
-
-    /// <summary>Appends the numbers to a fingerprint.</summary>
-    internal void AppendTo(Fingerprint fingerprint)
-    {
-        if (_isReadOnly && _shared is not null)
-            _shared.AppendTo(fingerprint, Values);
-        else
-            fingerprint.Append(MemoryMarshal.AsBytes(Values));
+        var owners = LazyInitializer.EnsureInitialized(ref _owners, () => new(1));
+        Interlocked.Increment(ref owners.Value);
+        return new(_block, Length, owners);
     }
 
     /// <summary>The numbers of an operand.</summary>

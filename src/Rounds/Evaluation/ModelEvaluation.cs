@@ -67,6 +67,9 @@ internal sealed class ModelEvaluation
     /// <summary>The derivatives of the training loss. Use it after <see cref="At"/>, which finds the weights of a task's samples.</summary>
     public Landscape Landscape { get; }
 
+    /// <summary>Other processes that help with evaluations, or null.</summary>
+    public IEvaluationSharing? Sharing { get; init; }
+
     private bool CountsClasses => _setup.Experiment.HasAccuracy;
 
     /// <summary>
@@ -110,7 +113,7 @@ internal sealed class ModelEvaluation
     private SampleResults EvaluateRows(Vector x, Dataset data, ReadOnlyMemory<int> rows, SampleResults into)
     {
         var isOfTest = data == _setup.Data.Test;
-        if (_workers.Sharing is not { } sharing || into.ForMetrics || !(isOfTest || data == _setup.Data.Train))
+        if (Sharing is not { } sharing || into.ForMetrics || !(isOfTest || data == _setup.Data.Train))
             return _evaluator.Evaluate(x, data, rows, into);
         var evaluation = new SharableEvaluation(x, isOfTest, rows, _workers.Networks[0].Capacity);
         sharing.Evaluate(evaluation, into, (part, results) => _evaluator.Evaluate(x, data, part, results));

@@ -3,9 +3,10 @@ namespace Starling.Rounds.Evaluation;
 /// <summary>What is known of a round when it is over, and whether it is the last one.</summary>
 /// <param name="setup">The experiment.</param>
 /// <param name="workers">The threads that evaluate.</param>
-internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
+/// <param name="sharing">Other processes that help with evaluations, or null.</param>
+internal sealed class RoundEvaluation(RunSetup setup, Workers workers, IEvaluationSharing? sharing = null)
 {
-    private readonly ModelEvaluation _models = new(setup, workers);
+    private readonly ModelEvaluation _models = new(setup, workers) { Sharing = sharing };
     private readonly ModelEvaluation? _beforeDrift = setup.Data.BeforeDrift is null ? null : new(setup.At(1), workers);
 
     public LoggedColumns Logged { get; } = new(setup);

@@ -11,9 +11,6 @@ internal sealed class Workers(int count, Architecture architecture, Dataset trai
     /// <summary>Stops evaluations and other work on these threads between two items.</summary>
     public CancellationToken Cancellation { get; init; }
 
-    /// <summary>Other processes that help with evaluations, or null.</summary>
-    public IEvaluationSharing? Sharing { get; init; }
-
     /// <summary>One network per thread.</summary>
     public IReadOnlyList<INetwork> Networks => _networks;
 

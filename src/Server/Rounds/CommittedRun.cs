@@ -17,11 +17,7 @@ internal sealed class CommittedRun
     {
         (Experiment, _store, _roundsRun) = (experiment, context.Silo.Store, roundsDone);
         var threads = Math.Min(experiment.MaxThreads, Environment.ProcessorCount);
-        var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train)
-        {
-            Cancellation = experiment.Unloaded,
-            Sharing = EvaluationKey.ExistsFor(experiment) ? new SharedEvaluation(experiment, context, threads) : null,
-        };
+        var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train) { Cancellation = experiment.Unloaded };
         Outputs = new(Setup, _store, experiment.Id);
         if (RoundEngine.IsAsynchronous(Setup))
         {
@@ -34,7 +30,8 @@ internal sealed class CommittedRun
             Engine = new SynchronousEngine(Setup, workers, Executor);
         }
 
-        _evaluation = new(Setup, workers);
+        var sharing = EvaluationKey.ExistsFor(experiment) ? new SharedEvaluation(experiment, context, threads) : null;
+        _evaluation = new(Setup, workers, sharing);
         _sites = new(experiment, context, Executor);
         SiteMeans = new(Setup);
     }

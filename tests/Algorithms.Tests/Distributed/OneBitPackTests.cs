@@ -55,7 +55,7 @@ public sealed class OneBitPackTests
             var fingerprint = new Fingerprint();
             fingerprint.Append(prefix);
 
-            ((FlatStorage)new Vector(owner.Share()).Storage).AppendTo(fingerprint);
+            FingerprintCache.Append((FlatStorage)new Vector(owner.Share()).Storage, fingerprint);
 
             Assert.Equal(Fingerprint.Of([.. prefix, .. owner.Bytes.Span]), fingerprint.Finish());
         }

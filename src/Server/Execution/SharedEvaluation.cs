@@ -1,6 +1,6 @@
 using Starling.Training.Evaluation;
 
-namespace Starling.Server.Assignments;
+namespace Starling.Server.Execution;
 
 /// <summary>
 /// Shares long evaluations among the silos of an experiment. This silo evaluates the rows of any that fails. The calls block, so make them
@@ -62,7 +62,9 @@ internal sealed class SharedEvaluation(LoadedExperiment experiment, AggregatorCo
         var rows = evaluation.Rows.Length;
         var isLong = _divider.EstimateSecondsAtHome(rows, evaluation.PieceLength) >= _silo.Options.MinSharedEvaluationSeconds;
         var fitsRequest = evaluation.Model.Length == experiment.Setup.Problem.X0.Length;
-        if (!isLong || !fitsRequest || context.Silos is not { Addresses.Length: > 1 } silos || !cluster.AllConfirm(typeof(IEvaluationGrain)))
+        if (!isLong || !fitsRequest || context.Silos is not { Addresses.Length: > 1 } silos)
+            return [(cluster.Here, ..)];
+        if (!cluster.AllConfirm(typeof(IEvaluationGrain)))
             return [(cluster.Here, ..)];
         var active = cluster.Active.Select(silo => silo.ToParsableString());
         return _divider.Divide(rows, evaluation.PieceLength, silos.Addresses.Intersect(active).Except([cluster.Here, .. _declined]));
@@ -79,8 +81,9 @@ internal sealed class SharedEvaluation(LoadedExperiment experiment, AggregatorCo
         var begin = _silo.Time.GetTimestamp();
         evaluateHere(rows, into);
         var seconds = _silo.Time.GetElapsedTime(begin).TotalSeconds;
+        var work = EvaluationDivider.CountWork(rows.Length, evaluation.PieceLength);
         if (!rows.IsEmpty)
-            _divider.Pace(_silo.Cluster.Here).Measured(EvaluationDivider.CountWork(rows.Length, evaluation.PieceLength), threads, seconds, 0);
+            _divider.Pace(_silo.Cluster.Here).Measured(work, threads, seconds, secondsPerMessage: 0);
     }
 
     private async Task<Answer> Ask(string silo, EvaluationRequest request)
