@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
-namespace Starling.Server.Tests.Assignments;
+namespace Starling.Server.Tests.Execution;
 
 /// <summary>Two silos that share every evaluation, however short it is.</summary>
 [Slow]
