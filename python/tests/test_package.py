@@ -130,7 +130,8 @@ def test_the_metadata_has_the_extras_of_the_project(user):
 
 def test_the_wheel_runs_the_quick_start(folder, user):
     assert HASH in user.run("starling", "run", QUICKSTART)
-    assert not (user.home / ".cache" / "starling").exists()
+    # No engine is built. The start-up profile is written only on a machine with several cores.
+    assert {path.name for path in user.home.glob(".cache/starling/*")} <= {"startup"}
 
 
 def test_the_wheel_runs_the_examples_of_the_readmes(folder, user):
