@@ -72,7 +72,7 @@ def study(
     tune: Optional[Mapping[str, Iterable[Any]]] = None, vary: Optional[Mapping[str, Iterable[Any]]] = None, measure: Optional[str] = None,
     server: Union[str, Sequence[str], None] = None, token_file: Optional[AnyPath] = None, keep_checkpoints: bool = False,
     on_round: Optional[Callable[[Dict[str, Any]], object]] = None, plug_in: Optional[AnyPath] = None, tune_seeds: int = 1,
-    **keys: Any,
+    gpus: Optional[Iterable[int]] = None, **keys: Any,
 ) -> Study:
     """
     Run experiments over several seeds, and test whether their results differ from those of the first.
@@ -95,12 +95,13 @@ def study(
             called for tuning runs or kept runs.
         plug_in: A file that defines or imports all classes that the arms name, as on the command line.
         tune_seeds: The number of seeds over which each tuning candidate is averaged.
+        gpus: With `device="cuda"`, the index of a GPU for each run at a time, as in [0, 0, 1]. By default, there is one run at a time.
         keys: The keys that all arms have. They override those of a file, as in `run`. A dict arm's key replaces the whole section of that
             name, and its dotted key replaces one value.
 
     Raises:
         RuntimeError: The study failed. The message contains the reason.
-        TypeError: A value cannot be written to an experiment file, or `arms` or `vary` has the wrong form.
+        TypeError: A value cannot be written to an experiment file, or `arms`, `vary` or `gpus` has the wrong form.
         ValueError: An arm's name is not a valid file name, two classes have the same name, or `token_file` lacks `server`.
     """
     definitions, progress = Definitions(plug_in), StudyProgress(on_round)
@@ -113,6 +114,8 @@ def study(
         options.append(f"--measure={measure}")
     if tune_seeds != 1:
         options.append(f"--tune-seeds={tune_seeds}")
+    if gpus is not None:
+        options.append(f"--gpus={_format_gpus(gpus)}")
     if keep_checkpoints:
         options.append("--keep-checkpoints")
     with temporary.create_folder() as folder:
@@ -122,6 +125,13 @@ def study(
         with definitions.plug_in() as program:
             command.call(["run", *program, *files, *options, "--json"], progress.show, definitions.environment)
     return Study(out)
+
+
+def _format_gpus(gpus: Iterable[int]) -> str:
+    indices = [] if isinstance(gpus, (str, int)) else [str(gpu) for gpu in gpus]
+    if not indices:
+        raise TypeError(f"gpus: expected a list with the index of a GPU for each run at a time, such as [0, 0, 1]; got {gpus!r}")
+    return ",".join(indices)
 
 
 def _read_plan(path: Path) -> Dict[str, Any]:

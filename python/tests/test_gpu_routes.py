@@ -174,7 +174,8 @@ def test_a_gpu_that_cannot_be_used_is_an_error_with_its_cause(folder, version, c
     python = create_python(folder, f"import importlib, starling._gpu.gpu as gpu, torch; importlib.reload(gpu); torch.version.cuda = {version!r}")
     code, output = call("run", *write_all(folder, {"a": experiment("cuda")}), python=python)
     assert code == 2 and "device: 'cuda:0' is not available: PyTorch" in output and cause in output, output
-    assert "libtorch without CUDA" in output and not (folder / "runs").exists()
+    assert output.startswith("error: ") and "no NVIDIA driver" in output.splitlines()[0], output
+    assert "libtorch" not in output and not (folder / "runs").exists()
 
 
 def test_a_library_that_does_not_load_is_named(folder, monkeypatch):

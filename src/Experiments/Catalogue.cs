@@ -35,6 +35,9 @@ public sealed record Catalogue
     /// <summary>Cancels one experiment's calls to the <see cref="GraphWorkers"/> of a server.</summary>
     internal CancellationToken GraphCancellation { get; init; }
 
+    /// <summary>The GPU that its workers use in a study with <c>--gpus</c>. The default is null.</summary>
+    internal GpuPlace? GpuPlace { get; init; }
+
     /// <summary>The algorithms for <c>algorithm.name</c>.</summary>
     public IReadOnlyList<AlgorithmEntry> Algorithms { get; init => field = WithoutReplaced(value); } = AlgorithmCatalogue.All;
 
@@ -168,8 +171,11 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
     /// <summary>The names of the algorithms that the plug-in imports rather than defines.</summary>
     internal IReadOnlyList<string> ImportedAlgorithms { get; init; } = [];
 
-    /// <summary>Throws an <see cref="InputException"/> unless its Python workers can use these GPUs. Null if it has no workers.</summary>
-    internal Action<IReadOnlyList<int>>? RequireGpus { get; init; }
+    /// <summary>
+    /// Returns the model of some GPUs, or throws an <see cref="InputException"/> if its Python workers cannot use them. Null if it has no
+    /// workers.
+    /// </summary>
+    internal Func<IReadOnlyList<int>, string>? RequireGpus { get; init; }
 
     /// <summary>Creates a built-in model on the GPUs of its Python workers. Null if it has no workers.</summary>
     internal GraphModelFactory? CreateGraphModel { get; init; }

@@ -17,6 +17,9 @@ internal interface IPlugInWorkers : IDisposable
     /// <summary>Returns workers for the same code that share no process with these. The caller disposes of them.</summary>
     IPlugInWorkers CreateSeparate();
 
+    /// <summary>Returns workers that use the GPU of a place, and share the files that these record. The caller disposes of them.</summary>
+    IPlugInWorkers CreateOnGpu(GpuPlace place);
+
     /// <summary>Ends all workers, each as soon as it is idle. Later calls start new ones.</summary>
     void RetireWorkers();
 

@@ -19,5 +19,14 @@ internal sealed class PlugInWorkers(string path, PlugInOrigin origin, PlugInCode
         return plugIn.AddTo(Catalogue.BuiltIn) with { Program = plugIn.Source };
     }
 
-    public IPlugInWorkers CreateSeparate() => new PlugInWorkers(Path, Origin, Code) { Loaders = Loaders };
+    public IPlugInWorkers CreateSeparate() => new PlugInWorkers(Path, Origin, Code) { Loaders = Loaders, Place = Place };
+
+    public IPlugInWorkers CreateOnGpu(GpuPlace place) => new PlugInWorkers(Path, Origin, Code)
+    {
+        Parent = this,
+        Place = place,
+        Loaders = Loaders ?? LoaderCount.Choose(place.Runs, isOnGpu: true),
+        Imported = Imported,
+        Opened = Opened,
+    };
 }

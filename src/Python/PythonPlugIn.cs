@@ -29,7 +29,7 @@ internal sealed class PythonPlugIn : IDisposable
             Shadowed = _kinds.Shadowed,
             ImportedAlgorithms = _kinds.ImportedAlgorithms,
             CreateGraphModel = (graph, task, initial) => PythonGraphModel.Create(program, graph, task, initial),
-            RequireGpus = gpus => program.Gpus.Describe(gpus),
+            RequireGpus = program.Gpus.Describe,
             WorkerVersion = PlugInRun.NewestVersion,
         };
     }

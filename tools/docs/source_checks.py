@@ -6,7 +6,10 @@ import re
 from repository import ROOT, DocumentationError, read_text
 
 # The engine and the Python package pass these to their own child processes.
-INTERNAL_VARIABLES = {"STARLING_HAS_TERMINAL", "STARLING_PROJECT_ROOT", "STARLING_SCRIPT_VALUES", "STARLING_SITE_OPTIONS", "STARLING_STOP_FILE"}
+INTERNAL_VARIABLES = {
+    "STARLING_HAS_TERMINAL", "STARLING_PROJECT_ROOT", "STARLING_RUNS_ON_GPU", "STARLING_SCRIPT_VALUES", "STARLING_SITE_OPTIONS",
+    "STARLING_STOP_FILE",
+}
 VARIABLE_READ = re.compile(r'(?:\b(?:GetEnvironmentVariable|SharedOptions\.Variable|environ\.get|getenv)\(|\benviron\[(?!\S+ = ))("?\w+)')
 
 

@@ -1,5 +1,6 @@
 """Formats exceptions in the user's code."""
 
+import os
 import traceback
 from pathlib import Path
 from typing import Callable
@@ -12,10 +13,7 @@ def format_traceback(failure: BaseException, plug_in: str, is_own: Callable[[Pat
     frames = [frame for frame in traceback.extract_tb(failure.__traceback__) if is_own(Path(frame.filename))]
     what = f"{type(failure).__name__}: {failure}"
     if "CUDA" in what and "out of memory" in what:
-        what += (
-            " The GPU ran out of memory. Lower max_memory, which limits the clients' states, in the run's experiment.yaml, and resume "
-            "the run. If one batch does not fit, start a new run with a lower local.batch_size or a task's model.micro_batch."
-        )
+        what += f" {_advise_on_gpu_memory()}"
     elif isinstance(failure, MemoryError) or "out of memory" in what or "can't allocate memory" in what:
         what += " The worker ran out of memory; lower local.batch_size or a task's model.micro_batch, or lower parallelism."
     if "'indices'" in what and "FloatTensor" in what:
@@ -32,3 +30,16 @@ def format_traceback(failure: BaseException, plug_in: str, is_own: Callable[[Pat
         return f"{get_place(failure) or plug_in}: {what}{context}"
     callers = "".join(f"\n  called from {shorten(frame.filename)}:{frame.lineno}: {frame.line}" for frame in frames[-2:-12:-1])
     return f"{shorten(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}{callers}{context}"
+
+
+def _advise_on_gpu_memory() -> str:
+    runs = os.environ.get("STARLING_RUNS_ON_GPU", "1")
+    if runs != "1":
+        return (
+            f"The GPU ran out of memory, because {runs} runs share it. Repeat the study with a shorter list for --gpus; "
+            "its runs continue from their checkpoints."
+        )
+    return (
+        "The GPU ran out of memory. Lower max_memory, which limits the clients' states, in the run's experiment.yaml, and resume "
+        "the run. If one batch does not fit, start a new run with a lower local.batch_size or a task's model.micro_batch."
+    )

@@ -182,6 +182,8 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         // A tuned seed would move the seeds that the study reports.
         var tuned = values.Where(value => value.Key != "seed" || !triesSeeds).Select(value => $"{value.Key}={value.Value}");
         var file = CheckedFile.Load("run", [path], [.. sets, .. tuned], catalogue, read: ReadFile).Single();
+        if (catalogue.GpuPlace is not null)
+            GpuPlaces.CheckArm(file.Experiment);
         if (!validator.IsRemote)
             file = file.ToSimulation();
         var origin = RunOrigins.ForStudy(

@@ -41,6 +41,12 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
     {
         Description = "With --seeds: keep the final checkpoint of each run, so that the same command with more rounds extends the runs.",
     };
+    private readonly Option<string?> _gpus = new("--gpus")
+    {
+        Description = "With --seeds and device: cuda: train one run at a time for each GPU index in this list. Repeat an index to share "
+            + "that GPU among several runs, as in 0,0,0,1,1,1.",
+        HelpName = "LIST",
+    };
     private readonly Option<string?> _launcher = new("--launcher") { Hidden = true };
     private readonly ServerOption _server = new(isAsked: false);
     private readonly Option<bool> _page = new("--page")
@@ -63,7 +69,8 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         "starling run examples/quickstart.yaml --page",
         "starling run examples/quickstart.yaml --server http://127.0.0.1:5080")
     {
-        _files, _sets, _out, _seeds, _tune, _tuneSeeds, _vary, _measure, _keepCheckpoints, _launcher, _page, _server.All, _displays.All,
+        _files, _sets, _out, _seeds, _tune, _tuneSeeds, _vary, _measure, _keepCheckpoints, _gpus, _launcher, _page, _server.All,
+        _displays.All,
     }.Does(ExecuteAsync);
 
     private async Task<int> ReportLeftRunsAsync(Task<int> study, ParseResult parsed, ServerConnection? server)
@@ -144,12 +151,14 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             Launcher = LauncherRequest.Parse(parsed.GetValue(_launcher)),
             TuningSeeds = SeedsOf(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
         };
+        using var gpus = parsed.GetValue(_gpus) is { } list ? new GpuPlaces(GpuPlaces.ParseList(list), catalogue) : null;
         await using var page = parsed.GetValue(_page) ? await OpenPageAsync(folder, cancellation) : null;
         var command = new StudyCommand(terminal, catalogue)
         {
             IsQuiet = _displays.IsQuiet(parsed),
             IsJson = _displays.IsJson(parsed),
             KeepsCheckpoints = parsed.GetValue(_keepCheckpoints),
+            Gpus = gpus,
         };
         var code = await command.ExecuteAsync(request, folder, server, cancellation);
         if (page is not null)
@@ -190,6 +199,10 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             throw new InputException("--tune-seeds: this option is for a study's grid search; use it with --seeds 5 and --tune KEY=A,B.");
         if (parsed.GetValue(_keepCheckpoints) && parsed.GetValue(_seeds) is null)
             throw new InputException("--keep-checkpoints: this option is for a study; add --seeds 5. A single run keeps its checkpoint.");
+        if (parsed.GetValue(_gpus) is not null && parsed.GetValue(_seeds) is null)
+            throw new InputException("--gpus: this option is for a study; add --seeds 5. For a single run, use --set device=cuda:N.");
+        if (isRemote && parsed.GetValue(_gpus) is not null)
+            throw GpuPlaces.RejectServer();
         if (isRemote && parsed.GetValue(_keepCheckpoints))
             throw new InputException("--keep-checkpoints: a server sends no checkpoints; remove the option, or run the study locally.");
         if (isRemote && parsed.GetValue(_page))

@@ -87,6 +87,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
             if (experiment.Seed == _firstSeed)
             {
                 _risks.AddRange(ConvergenceNotes.Collect(setup).Select(note => (label, note)));
+                _notes.AddRange(IsRemote ? [] : setup.SmallModelNotes);
                 AddEvaluationCost(setup);
             }
 

@@ -31,6 +31,9 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
     /// <summary>Compares the server's C# code with this program's. The default, null, warns of a difference.</summary>
     public BuildCheck? Builds { get; init; }
 
+    /// <summary>The places of <c>--gpus</c>, or null.</summary>
+    public GpuPlaces? Gpus { get; init; }
+
     private bool ShowsProgress => !IsQuiet && !IsJson;
 
     /// <summary>Runs the study, or what is missing of it.</summary>
@@ -61,7 +64,7 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
         StudyRequest request, string folder, ServerConnection? server, CancellationToken cancellation)
     {
         var validator = new RunValidator(request.Seeds, cancellation) { IsRemote = server is not null, Measure = request.Measure };
-        var loader = new ArmLoader(request, catalogue, StudyFile.Read(folder), validator);
+        var loader = new ArmLoader(request, Gpus?.Catalogues[0] ?? catalogue, StudyFile.Read(folder), validator);
         Study study;
         StudyForecast forecast;
         StoredRunFindings findings;
@@ -119,7 +122,8 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
             outputs = outputs.Append(Path.Combine(folder, StudyCsv.TuningName));
         foreach (var (i, arm) in arms.Index())
             InputGuard.For(request.Paths[i % request.Paths.Length], arm.Experiment).Check("--out", outputs);
-        return new(folder, arms, request.Seeds, remote, request.Measure)
+        Gpus?.CheckGpus(arms.SelectMany(arm => arm.Candidates).Select(candidate => candidate.Experiment));
+        return new(folder, arms, request.Seeds, remote, request.Measure, Gpus)
         {
             Supplement = new(invocation, arms),
             Warn = Warn,

@@ -25,6 +25,10 @@ public static class StudyExtensions
     /// <param name="tuneSeeds">The number of seeds over which each candidate is averaged.</param>
     /// <param name="allowOtherCode">Whether to train even if the server has another build of your code.</param>
     /// <param name="report">Receives each note and warning that the command would print, from one thread at a time.</param>
+    /// <param name="gpus">
+    /// As <c>--gpus</c>: the index of a GPU for each run at a time, such as <c>[0, 0, 1]</c>. The default, null, trains one run at a time
+    /// on the GPU that the key <c>device</c> names.
+    /// </param>
     /// <param name="cancellation">Stops the study. Runs that are already on a server continue there, for the next call.</param>
     /// <returns>The rows of <c>table.csv</c>, in its order.</returns>
     /// <exception cref="InputException">A file or an argument is invalid. The errors name the options of the command.</exception>
@@ -42,7 +46,7 @@ public static class StudyExtensions
         this Catalogue catalogue, string[] files, int seeds, Dictionary<string, object[]>? vary = null, string folder = "study",
         IReadOnlyList<string>? set = null, Dictionary<string, object[]>? tune = null, string? measure = null, Uri? server = null,
         string? token = null, int tuneSeeds = 1, bool allowOtherCode = false, Action<string>? report = null,
-        CancellationToken cancellation = default)
+        IReadOnlyList<int>? gpus = null, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(catalogue);
         ArgumentNullException.ThrowIfNull(files);
@@ -59,10 +63,16 @@ public static class StudyExtensions
             {
                 TuningSeeds = RunCommand.SeedsOf($"{tuneSeeds}", nameof(tuneSeeds)),
             };
+            if (server is not null && gpus is not null)
+                throw GpuPlaces.RejectServer();
+            using var graphWorkers = Python.PlugInWorkers.CreateForGraphs();
+            var withWorkers = catalogue with { GraphWorkers = graphWorkers };
+            using var places = gpus is null ? null : new GpuPlaces(gpus, withWorkers);
             using var connection = server is null ? null : ServerOption.Connect(server, token);
             using var messages = new CallbackWriter(report);
-            var command = new StudyCommand(new(TextWriter.Null, messages, IsInteractive: false), catalogue)
+            var command = new StudyCommand(new(TextWriter.Null, messages, IsInteractive: false), withWorkers)
             {
+                Gpus = places,
                 IsQuiet = true,
                 Builds = connection is null || allowOtherCode ? null : BuildCheck.CreateStrict(connection),
             };
@@ -73,6 +83,14 @@ public static class StudyExtensions
             return [.. table.Results.Select(result => CreateRow(result.Arm, result.Row))];
         }
     }
+
+    /// <summary>Runs a study without a list of GPUs. Programs that were compiled before that parameter existed call this.</summary>
+    public static Task<IReadOnlyList<StudyRow>> StudyAsync(
+        this Catalogue catalogue, string[] files, int seeds, Dictionary<string, object[]>? vary, string folder, IReadOnlyList<string>? set,
+        Dictionary<string, object[]>? tune, string? measure, Uri? server, string? token, int tuneSeeds, bool allowOtherCode,
+        Action<string>? report, CancellationToken cancellation) =>
+        catalogue.StudyAsync(
+            files, seeds, vary, folder, set, tune, measure, server, token, tuneSeeds, allowOtherCode, report, gpus: null, cancellation);
 
     private static StudyRow CreateRow(Arm arm, ArmRow row)
     {

@@ -102,6 +102,7 @@ public sealed record RunSetup
         .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere, .. DeviceNotes,
         .. Time?.Times?.Network?.Edges?.Notes ?? [], .. CorrectionRecord.DescribeMissing(this),
         .. BookkeepingNotes.CollectNotes(this), .. AggregationNotes.Collect(this), .. ConvergenceNotes.Collect(this), .. GraphConversions,
+        .. SmallModelNotes,
     ];
 
     /// <summary>The <see cref="Notes"/>, and those that apply to too many experiments to show with every run.</summary>
@@ -128,6 +129,9 @@ public sealed record RunSetup
 
     /// <summary>Why a GPU of this machine is not used.</summary>
     internal IReadOnlyList<string> DeviceNotes { get; init; } = [];
+
+    /// <summary>The note that the CPU is probably faster than its GPU, if it is due.</summary>
+    internal IReadOnlyList<string> SmallModelNotes => DeviceNote.DescribeSmallModel(Experiment, Architecture) is { } note ? [note] : [];
 
     private static string Mixed =>
         "The run started with different kernels. It continues, but its result cannot be reproduced bit for bit; "
@@ -167,7 +171,9 @@ public sealed record RunSetup
     internal long CacheBytes => Experiment.MaxMemory ?? GpuCacheBytes ?? MaxMemory;
 
     /// <summary>The index of the GPU that has the states, or null.</summary>
-    internal int? StateGpu => !IsOnHost && ComputeTarget.GpusOf(Experiment.Device) is [var gpu, ..] ? gpu : null;
+    internal int? StateGpu => !IsOnHost && ComputeTarget.GpusOf(Experiment.Device) is [var gpu, ..]
+        ? Experiment.Catalogue.GpuPlace?.Gpu ?? gpu
+        : null;
 
     /// <summary>A quarter of that GPU's memory, or null if it is unknown.</summary>
     internal long? GpuCacheBytes => StateGpu is { } gpu ? GpuMemory.ReadTotalBytes(gpu) / 4 : null;

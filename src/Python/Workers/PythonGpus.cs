@@ -2,8 +2,9 @@ namespace Starling.Python.Workers;
 
 /// <summary>The GPUs as the workers' PyTorch sees them. The engine's own libtorch need not support CUDA.</summary>
 /// <param name="workers">Lends the process of each GPU.</param>
+/// <param name="place">The GPU that stands for cuda:0 in a study with <c>--gpus</c>, or null.</param>
 /// <param name="cancellation">The token of the experiment.</param>
-internal sealed class PythonGpus(ModelWorkers workers, CancellationToken cancellation)
+internal sealed class PythonGpus(ModelWorkers workers, GpuPlace? place, CancellationToken cancellation)
 {
     /// <summary>Returns the model of some GPUs and the version of CUDA, on which results depend.</summary>
     /// <param name="gpus">At least one index, as in cuda:N.</param>
@@ -32,7 +33,8 @@ internal sealed class PythonGpus(ModelWorkers workers, CancellationToken cancell
         if (answer[0].GetString() is not { } name)
         {
             process.Retire();
-            throw new InputException($"device: 'cuda:{process.Gpu}' is not available: {answer[1].GetString()}, or use cpu.");
+            var gpu = place?.Gpu ?? process.Gpu;
+            throw new InputException($"device: 'cuda:{gpu}' is not available: {answer[1].GetString()}, or use cpu.");
         }
 
         process.GpuVectors = new(process, workers);

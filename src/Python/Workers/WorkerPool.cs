@@ -49,11 +49,14 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
     /// <summary>The loaders of each task's worker, or null to choose them by the cores and the environment.</summary>
     public LoaderCount? Loaders { get; init; }
 
+    /// <summary>The GPU that the workers use for cuda:0, or null if a device means what it says.</summary>
+    public GpuPlace? Place { get; init; }
+
     /// <summary>What the workers have imported. A server records none, because submitters can download a run's files.</summary>
-    public ImportedFiles Imported { get; } = new();
+    public ImportedFiles Imported { get; init; } = new();
 
     /// <summary>The other files that the workers have read. Null on a server, which uses <see cref="WatchFiles"/>.</summary>
-    public OpenedFiles? Opened { get; }
+    public OpenedFiles? Opened { get; init; }
 
     /// <summary>The workers that hold a task or use a GPU.</summary>
     public ModelWorkers Limited { get; }
@@ -64,20 +67,20 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
     /// <summary>The last probe of a task. An experiment is loaded more than once, and creating its model may take minutes.</summary>
     public TaskFindings? LastProbe { get; set; }
 
+    /// <summary>The pool that describes the plug-in and lends the workers that need no GPU and hold no task, or null.</summary>
+    protected WorkerPool? Parent { get; init; }
+
     protected PlugInOrigin Origin { get; }
 
     protected PlugInCode? Code { get; private set; }
 
     /// <summary>Imports the plug-in, unless that has been done, and returns what it defines.</summary>
-    public PlugInDescription Describe(PythonProgram program) => _description ??= program.Checked(process =>
+    public PlugInDescription Describe(PythonProgram program)
     {
-        var content = process.Ask(WorkerCall.DescribePlugIn());
-        var sources = process.Ask(WorkerCall.ListSources());
-        Code ??= new(sources.GetProperty("files").Deserialize<PlugInFile[]>(JsonSerializerOptions.Web)!);
-        var signature = process.Ask(WorkerCall.ReadSignature()).GetString()!;
-        var hash = NotebookFile.ComputeHash(Code) ?? sources.GetProperty("sha256").GetString()!;
-        return new PlugInDescription(content, signature, Code, hash);
-    });
+        _description ??= Parent?.Describe(program) ?? program.Checked(ReadDescription);
+        Code ??= _description.Code;
+        return _description;
+    }
 
     public void WatchFiles(Action<IReadOnlyList<OpenedFile>> report, CancellationToken experiment)
     {
@@ -91,9 +94,9 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
     public WorkerLease Lease(PythonModel? model, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        return model is { IsTask: true } or { Gpus.Count: > 0 }
-            ? CreateLease(Limited.Take(model, cancellation), Limited.Return, cancellation)
-            : CreateLease(TakeUnlimited(model), ReturnUnlimited, cancellation);
+        if (model is { IsTask: true } or { Gpus.Count: > 0 })
+            return CreateLease(Limited.Take(model, cancellation), Limited.Return, cancellation);
+        return Parent?.Lease(model, cancellation) ?? CreateLease(TakeUnlimited(model), ReturnUnlimited, cancellation);
     }
 
     /// <summary>Ends the workers that stay unused for a while, because a translated module needs none.</summary>
@@ -133,6 +136,16 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
         RetireWorkers();
         lock (_lock)
             _started.ForEach(process => process.Kill());
+    }
+
+    private PlugInDescription ReadDescription(PythonProcess process)
+    {
+        var content = process.Ask(WorkerCall.DescribePlugIn());
+        var sources = process.Ask(WorkerCall.ListSources());
+        Code ??= new(sources.GetProperty("files").Deserialize<PlugInFile[]>(JsonSerializerOptions.Web)!);
+        var signature = process.Ask(WorkerCall.ReadSignature()).GetString()!;
+        var hash = NotebookFile.ComputeHash(Code) ?? sources.GetProperty("sha256").GetString()!;
+        return new(content, signature, Code, hash);
     }
 
     private WorkerLease CreateLease(PythonProcess process, Action<PythonProcess> giveBack, CancellationToken experiment)
@@ -196,7 +209,7 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
                 throw new OperationCanceledException("The plug-in has been unloaded.");
             var preamble = WorkerStart.CreatePreamble(Code, Imported, Origin, hasGpu: gpu is not null);
             var files = Opened is null ? new WorkerFiles(System.IO.Path.GetDirectoryName(Path)!) : null;
-            var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, Origin, isPortable), preamble), gpu)
+            var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, Origin, isPortable, Place), preamble), gpu)
             {
                 OnFindings = files is null ? findings => FileFindings.Record(findings, Imported, Opened!) : files.Record,
                 OnVectorsLost = experiment => VectorsLost?.Invoke(this, experiment),

@@ -43,8 +43,9 @@ internal static class WorkerStart
     /// <param name="gpu">The only GPU that it sees, as in cuda:N, or null for a worker on the CPU.</param>
     /// <param name="origin">Where the plug-in comes from.</param>
     /// <param name="isPortable">Whether it is the <see cref="PortableWorker"/>.</param>
+    /// <param name="place">Replaces the GPU in a study with <c>--gpus</c>.</param>
     /// <exception cref="InputException">There is no Python.</exception>
-    public static Process Run(string path, int? gpu, PlugInOrigin origin, bool isPortable = false)
+    public static Process Run(string path, int? gpu, PlugInOrigin origin, bool isPortable = false, GpuPlace? place = null)
     {
         var python = Interpreter;
         var start = new ProcessStartInfo(python, [Path.Combine(AppContext.BaseDirectory, "python", "starling", "start.py"), path])
@@ -70,7 +71,8 @@ internal static class WorkerStart
             start.Environment["ATEN_CPU_CAPABILITY"] = "default";
         if (gpu is { } index)
         {
-            SelectGpu(start, index);
+            SelectGpu(start, place?.Gpu ?? index);
+            start.Environment["STARLING_RUNS_ON_GPU"] = $"{place?.RunsOnGpu ?? 1}";
 
             // cuBLAS is deterministic only with a fixed workspace.
             start.Environment.TryAdd("CUBLAS_WORKSPACE_CONFIG", ":4096:8");

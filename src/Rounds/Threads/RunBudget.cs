@@ -108,6 +108,8 @@ internal sealed class RunBudget(int cores, int places, long bytes)
             }
 
             var runs = budget.CountFitting(needed);
+            if (setup is { StateGpu: not null, Experiment.Catalogue.GpuPlace: { } place })
+                runs = Math.Min(runs, place.RunsOnGpu);
             return runs == 1 ? setup : setup with { Experiment = setup.Experiment with { MaxMemory = setup.CacheBytes / runs } };
         }
 

@@ -50,15 +50,15 @@ internal static class CostObservations
             + "clients reply.";
     });
 
-    /// <summary>The GPUs wait for more than a third of the real time of a run.</summary>
+    /// <summary>The workers of the GPUs wait for more than a third of a run. That says nothing about the load of the GPUs.</summary>
     public static Observation GpusWait { get; } = new("gpus_wait", run =>
     {
         if (run.GpuIdleShare is not (> 1.0 / 3 and var idle))
             return null;
         return run.HasVectorsOnGpu
-            ? $"The GPU was idle for {Percent(idle)} of the time, waiting for samples or for the engine. Make samples cheaper to read, "
+            ? $"The Python worker waited for the engine or for samples for {Percent(idle)} of the time. Make samples cheaper to read, "
                 + "evaluate less often, or use larger batches."
-            : $"The GPUs were idle for {Percent(idle)} of the time, waiting for each other or for the engine, which keeps the vectors on "
+            : $"For {Percent(idle)} of the time, the Python workers waited for each other or for the engine, which keeps the vectors on "
                 + "the host. With one GPU, they stay on it for a built-in algorithm, and for a Python one with device_tensors = True.";
     });
 

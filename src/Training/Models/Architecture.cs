@@ -109,6 +109,9 @@ public sealed record Architecture(
     /// <summary>Multiplications in the forward pass of one sample, for models that honour <see cref="ModelTask.Width"/>; else 0.</summary>
     internal long Multiplications { get; init; }
 
+    /// <summary>For a layer graph, the multiplications in the forward passes of a local step's batch. Otherwise null.</summary>
+    internal double? StepWork { get; init; }
+
     /// <summary>The narrower models that clients train, by width, or null if there are none.</summary>
     internal IReadOnlyDictionary<double, Architecture>? SubModels { get; init; }
 

@@ -48,7 +48,7 @@ internal static class DeviceSetup
 
         // Submitted code is checked against the GPUs when it arrives.
         if (catalogue.Program?.Workers is not null || catalogue.CodeLoader is null)
-            GpuRoutes.RequireWorkers(catalogue, catalogue.Program, devices, $"the engine's own libtorch cannot use it either: {fault}.");
+            GpuRoutes.RequireWorkers(catalogue, catalogue.Program, devices, GpuRoutes.AdviseOnLibtorch(fault));
         return [ComputeTarget.Host with { WorkerDevices = forWorkers }];
     }
 

@@ -22,8 +22,8 @@ internal static class GpuRoutes
             ? "the run started on libtorch, and must continue there"
             : FindObstacle(experiment);
         return obstacle is null
-            ? OpenWorkers(experiment, $"the engine's own libtorch cannot use it either: {fault}.")
-            : throw new InputException($"device: '{device}' is not available: {fault}.", $"device: {obstacle}.");
+            ? OpenWorkers(experiment, AdviseOnLibtorch(fault))
+            : throw RejectGpu($"device: '{device}' is not available: {fault}.", obstacle + ".");
     }
 
     /// <summary>Returns the target of an experiment on a server's device.</summary>
@@ -72,17 +72,17 @@ internal static class GpuRoutes
         return experiment with { GpuBackend = isInPython ? GpuBackend.Python : GpuBackend.Libtorch };
     }
 
-    /// <summary>Checks that Python workers can use some GPUs.</summary>
+    /// <summary>Checks that Python workers can use some GPUs, and returns their model.</summary>
     /// <param name="catalogue">Has the workers for experiments without a Python plug-in.</param>
     /// <param name="plugIn">The plug-in that is used, if any.</param>
     /// <param name="devices">The GPUs, such as cuda:0,cuda:1.</param>
-    /// <param name="context">A sentence that the error adds to the workers' own reason.</param>
+    /// <param name="context">A sentence that the error adds to the workers' own reason, or null.</param>
     /// <exception cref="InputException">They cannot.</exception>
-    public static void RequireWorkers(Catalogue catalogue, ProgramSource? plugIn, string devices, string context)
+    public static string RequireWorkers(Catalogue catalogue, ProgramSource? plugIn, string devices, string? context = null)
     {
         try
         {
-            OpenProgram(catalogue, plugIn).RequireGpus!(ComputeTarget.GpusOf(devices));
+            return OpenProgram(catalogue, plugIn).RequireGpus!(ComputeTarget.GpusOf(devices));
         }
         catch (InputException error)
         {
@@ -90,11 +90,22 @@ internal static class GpuRoutes
             var fault = error.Message.StartsWith("device:", StringComparison.Ordinal)
                 ? error.Message
                 : $"device: '{devices}' is not available: {error.Message.Split(".py: ", 2)[^1]}";
-            List<string> faults = [fault, $"device: {context}"];
-            if (!GpuChoice.HasDriver)
-                faults.Add("device: this machine has no NVIDIA driver; install one, and check it with nvidia-smi.");
-            throw new InputException(faults);
+            throw RejectGpu(fault, context);
         }
+    }
+
+    /// <summary>Says why libtorch cannot replace the workers. Null without a driver, because no build would help.</summary>
+    public static string? AdviseOnLibtorch(string fault) =>
+        GpuChoice.HasDriver ? $"the engine's own libtorch cannot use it either: {fault}." : null;
+
+    private static InputException RejectGpu(string fault, string? context)
+    {
+        List<string> faults = [fault];
+        if (!GpuChoice.HasDriver)
+            faults.Insert(0, "device: this machine has no NVIDIA driver; install one, and check it with nvidia-smi.");
+        if (context is not null)
+            faults.Add($"device: {context}");
+        return new(faults);
     }
 
     private static bool HasWorkers(Experiment experiment) =>
@@ -104,7 +115,7 @@ internal static class GpuRoutes
     private static ProgramSource OpenProgram(Catalogue catalogue, ProgramSource? plugIn) =>
         plugIn is { Workers: not null } ? plugIn : catalogue.GraphWorkers!.OpenCatalogue(catalogue.GraphCancellation).Program!;
 
-    private static ComputeTarget OpenWorkers(Experiment experiment, string context)
+    private static ComputeTarget OpenWorkers(Experiment experiment, string? context)
     {
         RequireWorkers(experiment.Catalogue, PlugInUse.FindProgram(experiment), experiment.Device, context);
         return ComputeTarget.OfWorkers(experiment.Device);

@@ -28,6 +28,7 @@ internal sealed class Study
     private readonly PlannedRun[] _trials;
     private readonly IRemoteRuns? _elsewhere;
     private readonly Measure? _measure;
+    private readonly GpuPlaces? _gpus;
     private StudyRunner _runner;
     private StudySurvey? _survey;
     private int _done;
@@ -40,9 +41,13 @@ internal sealed class Study
     /// <param name="seeds">The number of consecutive seeds, starting at the seed of the first arm.</param>
     /// <param name="elsewhere">Executes a run on a server; null runs everything in this process.</param>
     /// <param name="measure">The metric for tuning and comparison; null selects the default.</param>
+    /// <param name="gpus">The places of <c>--gpus</c>, or null.</param>
     /// <exception cref="InputException">Two arms are the same, one lacks the metric, or the directory holds another study.</exception>
-    public Study(string folder, IReadOnlyList<PlannedArm> arms, int seeds, IRemoteRuns? elsewhere = null, Measure? measure = null)
+    public Study(
+        string folder, IReadOnlyList<PlannedArm> arms, int seeds, IRemoteRuns? elsewhere = null, Measure? measure = null,
+        GpuPlaces? gpus = null)
     {
+        _gpus = gpus;
         (Folder, _arms, _elsewhere, _measure) = (folder, arms, elsewhere, measure);
         _executed = [.. arms.DistinctBy(arm => (arm.Name, arm.OwnSetting))];
         var former = StudyFile.Read(folder);
@@ -240,7 +245,8 @@ internal sealed class Study
                from arm in _executed.Zip(experiments)
                select new PlannedRun(arm.First.Name, arm.Second with { Seed = seed }) { Setting = arm.First.OwnSetting },
         ],
-        _elsewhere)
+        _elsewhere,
+        gpus: _gpus)
     {
         Pending = _elsewhere is null ? null : new(Folder),
         Warn = Warn,
@@ -250,7 +256,7 @@ internal sealed class Study
         Kept = _survey?.ListKeptRuns(experiments),
     };
 
-    private StudyRunner CreateTrialRunner() => new(Path.Combine(Folder, TrialFolder), _trials, _elsewhere)
+    private StudyRunner CreateTrialRunner() => new(Path.Combine(Folder, TrialFolder), _trials, _elsewhere, gpus: _gpus)
     {
         Pending = _elsewhere is null ? null : new(Path.Combine(Folder, TrialFolder)),
         Waiting = Waiting,

@@ -4,30 +4,17 @@ using System.Runtime.ExceptionServices;
 
 namespace Starling.Runs.Studies.Execution;
 
-/// <summary>A run that a study needs.</summary>
-/// <param name="Arm">Name of its arm.</param>
-/// <param name="Experiment">What to run, with its seed.</param>
-internal sealed record PlannedRun(string Arm, Experiment Experiment)
-{
-    /// <summary>The setting of its arm.</summary>
-    public Setting Setting { get; init; } = Setting.None;
-
-    /// <summary>The values that a tuning run tries.</summary>
-    public Setting Tried { get; init; } = Setting.None;
-
-    /// <summary>Names the run in messages, such as "fedavg (alpha 0.1), seed 2".</summary>
-    public string Label => $"{Setting.Qualify(Arm)}, seed {Experiment.Seed}";
-}
-
 /// <summary>
 /// Runs experiments side by side in one process: one per core while they fit in memory (<see cref="RunBudget"/>). Runs
-/// that the folder already has are resumed or kept. On a GPU, there is one run at a time. Other processes may share the runs.
+/// that the folder already has are resumed or kept. On GPUs, there is one run at a time for each of the
+/// <see cref="GpuPlaces"/>, or else one in all. Other processes may share the runs.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds no resource.")]
 internal sealed class StudyRunner
 {
     private readonly string _folder;
     private readonly IRemoteRuns? _elsewhere;
+    private readonly GpuPlaces? _gpus;
     private readonly IReadOnlyList<PlannedRun> _runs;
     private readonly string[] _folders;
     private readonly Lazy<KnownRuns> _known;
@@ -46,11 +33,14 @@ internal sealed class StudyRunner
     /// <param name="runs">The runs, in the order in which they begin.</param>
     /// <param name="elsewhere">Runs them elsewhere; null: this process does.</param>
     /// <param name="known">The runs that the folder has; null: to be looked up.</param>
-    public StudyRunner(string folder, IReadOnlyList<PlannedRun> runs, IRemoteRuns? elsewhere = null, KnownRuns? known = null)
+    /// <param name="gpus">The places of <c>--gpus</c>, or null.</param>
+    public StudyRunner(
+        string folder, IReadOnlyList<PlannedRun> runs, IRemoteRuns? elsewhere = null, KnownRuns? known = null, GpuPlaces? gpus = null)
     {
         _elsewhere = elsewhere;
+        _gpus = gpus;
         (_folder, _runs, _folders, _known) = (folder, runs, new string[runs.Count], new(() => known ?? new(folder)));
-        _budget = StudyBudget.Create([.. runs.Select(run => run.Experiment)], runs.Count, isLocal: elsewhere is null);
+        _budget = StudyBudget.Create([.. runs.Select(run => run.Experiment)], runs.Count, elsewhere is null, gpus?.Catalogues.Count ?? 1);
         _localTurns = new(_budget.Places);
         Rounds = runs.Sum(run => (long)run.Experiment.Rounds);
     }
@@ -95,7 +85,9 @@ internal sealed class StudyRunner
     public RunNeed[] Assess(CancellationToken cancellation)
     {
         var needs = new RunNeed[_runs.Count];
-        var options = new ParallelOptions { MaxDegreeOfParallelism = _budget.Places, CancellationToken = cancellation };
+
+        // With --gpus, the first place's worker loads all of them.
+        var options = new ParallelOptions { MaxDegreeOfParallelism = _gpus is null ? _budget.Places : 1, CancellationToken = cancellation };
         try
         {
             Parallel.For(0, needs.Length, options, i => needs[i] = NameRunInErrors(_runs[i], () => AssessRun(_runs[i], cancellation)));
@@ -133,8 +125,8 @@ internal sealed class StudyRunner
 
         var queue = new RunQueue(new(_folder), missing) { Waiting = Waiting };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        await Task.WhenAll(Enumerable.Range(0, Places).Select(_ => Task.Factory.StartNew(
-            () => Work(queue, ended, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+        await Task.WhenAll(Enumerable.Range(0, Places).Select(place => Task.Factory.StartNew(
+            () => Work(place, queue, ended, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
         cancellation.ThrowIfCancellationRequested();
         _failedArms.ThrowIfAny(_folder, isTuning: _runs is [{ Tried.Values.Count: > 0 }, ..]);
         return _folders;
@@ -169,14 +161,14 @@ internal sealed class StudyRunner
     }
 
     // One place: a run after another, until none is left or one has failed. While it waits, the other runs can use its core.
-    private void Work(RunQueue queue, Action<PlannedRun, bool> ended, CancellationTokenSource stop)
+    private void Work(int place, RunQueue queue, Action<PlannedRun, bool> ended, CancellationTokenSource stop)
     {
         try
         {
             do
             {
                 using var core = _budget.Enter();
-                while (queue.TryExecuteNext(run => ExecuteClaimed(run, ended, stop.Token)))
+                while (queue.TryExecuteNext(run => ExecuteClaimed(run, place, ended, stop.Token)))
                     continue;
             }
             while (queue.WaitForClaims(stop.Token));
@@ -191,7 +183,7 @@ internal sealed class StudyRunner
         }
     }
 
-    private void ExecuteClaimed(int index, Action<PlannedRun, bool> ended, CancellationToken cancellation)
+    private void ExecuteClaimed(int index, int place, Action<PlannedRun, bool> ended, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         var run = _runs[index];
@@ -206,7 +198,7 @@ internal sealed class StudyRunner
         {
             // Another process may have had the claim before.
             _known.Value.Refresh(run.Experiment.Name);
-            _folders[index] = NameRunInErrors(run, () => Run(run, counter, cancellation));
+            _folders[index] = NameRunInErrors(run, () => Run(_gpus?.AssignRun(run, place) ?? run, counter, cancellation));
             Pending?.Remove(run);
             lock (_lock)
                 ended(run, counter.Folder is null);

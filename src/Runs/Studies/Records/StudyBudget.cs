@@ -4,14 +4,19 @@ namespace Starling.Runs.Studies.Records;
 internal static class StudyBudget
 {
     /// <summary>Returns the cores and the memory for a total of <paramref name="runs"/> runs of some experiments.</summary>
-    public static RunBudget Create(IReadOnlyList<Experiment> experiments, int runs, bool isLocal)
+    /// <param name="gpuPlaces">The number of entries of <c>--gpus</c>.</param>
+    public static RunBudget Create(IReadOnlyList<Experiment> experiments, int runs, bool isLocal, int gpuPlaces = 1)
     {
-        // Each run and each thread would hold its own activations and states in the GPU's memory.
-        var usesGpu = isLocal && experiments.Any(experiment => DeviceSetup.UsesGpu(experiment));
         var limit = isLocal ? experiments.Min(experiment => experiment.Parallelism) : null;
         var cores = limit ?? Environment.ProcessorCount;
-        var places = Math.Min(usesGpu || HaveExternalClients(experiments) ? 1 : cores, runs);
-        return new(cores, places, MemoryEstimate.MaxWorkingBytes);
+        var places = cores;
+
+        // Each run holds its own activations and states in a GPU's memory, so the user decides how many fit.
+        if (isLocal && experiments.Any(experiment => DeviceSetup.UsesGpu(experiment)))
+            places = gpuPlaces;
+        if (HaveExternalClients(experiments))
+            places = 1;
+        return new(Math.Max(cores, places), Math.Min(places, runs), MemoryEstimate.MaxWorkingBytes);
     }
 
     // An external client serves one experiment at a time, and would miss the deadlines of the others.

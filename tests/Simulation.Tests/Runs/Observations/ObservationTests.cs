@@ -134,7 +134,7 @@ public sealed class ObservationTests
             Run(_ => _round with { Gradients = 6 }) with { DeclaredGradients = 600 }),
         ["gpus_wait"] = (
             Run(_ => _round) with { GpuIdleShare = 0.34 },
-            "The GPUs were idle for 34.0 % of the time, waiting for each other or for the engine, which keeps the vectors on the host. "
+            "For 34.0 % of the time, the Python workers waited for each other or for the engine, which keeps the vectors on the host. "
                 + "With one GPU, they stay on it for a built-in algorithm, and for a Python one with device_tensors = True.",
             Run(_ => _round) with { GpuIdleShare = 0.33 }),
         ["one_direction_compressed"] = (

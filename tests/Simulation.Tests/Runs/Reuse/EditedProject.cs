@@ -149,6 +149,8 @@ internal sealed record EditedProject(TempFolder Folder)
 
         public IPlugInWorkers CreateSeparate() => this;
 
+        public IPlugInWorkers CreateOnGpu(GpuPlace place) => this;
+
         public bool TryReleaseGpus() => true;
 
         public void RetireWorkers()
