@@ -41,9 +41,10 @@ def _main() -> None:
     if sys.argv[1] == "describe":
         answer = describe()
     else:
-        from starling._gpu.doctor_timing import time_bare_loop
+        from starling._gpu.doctor_timing import Sizes, time_bare_loops
 
-        answer = time_bare_loop(batch_size=int(sys.argv[2]), steps=int(sys.argv[3]))
+        numbers = [int(argument) for argument in sys.argv[2:]]
+        answer = time_bare_loops(full=Sizes(*numbers[:3]), reduced=Sizes(*numbers[3:]))
     print("\n" + json.dumps(answer))
 
 

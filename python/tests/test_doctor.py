@@ -11,7 +11,7 @@ import pytest
 import torch
 from second_device_python import create_python
 
-from starling._gpu.doctor_timing import create_resnet18
+from starling._gpu.doctor_timing import create_lenet5, create_resnet18
 
 if torch.__version__ < (2, 10):
     pytest.skip("the second device needs PyTorch 2.10 or later", allow_module_level=True)
@@ -75,6 +75,12 @@ def test_the_second_device_passes(tmp_path):
     assert "Second device" in checks["cuda:1"]["detail"]
     assert "attention and dropout give the same hash" in checks["Python task"]["detail"]
     assert "times a bare PyTorch loop" in checks["speed"]["detail"]
+    table = checks["speed"]["table"]
+    assert [(row["model"], row["unit"]) for row in table["rows"]] == [
+        ("LeNet-5", "steps/s"), ("ResNet-18", "steps/s"), ("ResNet-18", "evaluated samples/s")]
+    assert all(row[column] > 0 for row in table["rows"] for column in ("gpu", "three_runs", "bare_loop", "cpu")), table
+    assert "Second device" in table["device"] and torch.__version__ in table["device"] and "warm-up" in table["method"]
+    assert table["conclusions"][0].startswith("LeNet-5 trains faster on the CPU")
 
 
 def test_wrong_operations_are_named_and_ctrl_c_leaves_nothing_behind(tmp_path):
@@ -91,5 +97,6 @@ def test_a_pytorch_without_cuda_fails_with_the_cause_and_the_remedy(tmp_path):
     assert "was built without CUDA; install a CUDA build" in checks["cuda:0"]["detail"]
 
 
-def test_the_bare_loop_has_the_size_of_the_built_in_resnet18():
+def test_the_bare_loops_have_the_sizes_of_the_built_in_models():
+    assert sum(parameter.numel() for parameter in create_lenet5().parameters()) == 62_006
     assert sum(parameter.numel() for parameter in create_resnet18().parameters()) == 11_173_962

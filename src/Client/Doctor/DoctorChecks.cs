@@ -67,7 +67,7 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
             && report.Run("Python task", AvoidGpu, () => _python.CheckTask(gpu, isOptional: storage is not WorkerStorage));
         if (runsTasks)
             report.Run("Python algorithm", AvoidDeviceTensors, () => _python.CheckAlgorithm(gpu));
-        var speed = new SpeedCheck(workspace, gpu, keys);
+        var speed = new SpeedCheck(workspace, gpu);
         report.Run("speed", "Check with nvidia-smi that 4 GB of the GPU's memory are free.", () => speed.Run(runsTasks));
     }
 

@@ -55,13 +55,17 @@ internal sealed class DoctorReport(Terminal terminal, bool isJson, CancellationT
         var detail = finding.Detail.ReplaceLineEndings(" ").TrimEnd('.', ' ');
         if (isJson)
         {
-            JsonLines.Write(terminal, new { Event = "check", Name = name, Status = status, Detail = detail, finding.Remedy });
+            var line = JsonLines.Serialize(new { Event = "check", Name = name, Status = status, Detail = detail, finding.Remedy });
+            if (finding.Table is { } table)
+                line["table"] = JsonLines.Serialize(table);
+            JsonLines.Write(terminal, line);
             return;
         }
 
         var label = finding.Status == CheckStatus.Failed ? "FAILED" : status;
         var remedy = finding.Remedy is null ? "" : $". {finding.Remedy}";
         terminal.Out.WriteProse($"{label,-12}{name}: {detail}{remedy}", indent: 12);
+        finding.Table?.Write(terminal);
     }
 
     private static string Describe(Exception failure) => failure switch
@@ -79,6 +83,9 @@ internal sealed class DoctorReport(Terminal terminal, bool isJson, CancellationT
 /// <param name="Remedy">What to do about it, as a sentence, or null.</param>
 internal sealed record Finding(CheckStatus Status, string Detail, string? Remedy = null)
 {
+    /// <summary>The speeds that the check has measured, or null.</summary>
+    public SpeedTable? Table { get; init; }
+
     public static Finding Ok(string detail) => new(CheckStatus.Ok, detail);
 
     public static Finding Failed(string detail, string? remedy = null) => new(CheckStatus.Failed, detail, remedy);

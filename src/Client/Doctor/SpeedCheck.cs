@@ -4,51 +4,94 @@ using Starling.Training.Devices;
 
 namespace Starling.Client.Doctor;
 
-/// <summary>Times the steps of the built-in ResNet-18 on a GPU against a bare PyTorch loop. No speed fails this check.</summary>
+/// <summary>Times LeNet-5 and ResNet-18 on a GPU, in a bare PyTorch loop and on the CPU. No speed fails this check.</summary>
 /// <param name="workspace">Has the images.</param>
 /// <param name="gpu">The index of the GPU.</param>
-/// <param name="keys">Further lines of the experiment file.</param>
-internal sealed class SpeedCheck(Workspace workspace, int gpu, string keys)
+internal sealed class SpeedCheck(Workspace workspace, int gpu)
 {
-    private const int BatchSize = Workspace.ImageCount;
-    private const int Steps = 100;
+    private static readonly SpeedRun _full = new("resnet18", Clients: 10, Steps: 16, BatchSize: 32, Samples: 2048);
 
-    /// <param name="hasPyTorch">Whether PyTorch can use the GPU. If not, there is no ratio.</param>
+    // A slow device would take minutes for the full sizes.
+    private static readonly SpeedRun _reduced = new("resnet18", Clients: 1, Steps: 2, BatchSize: 2, Samples: 2);
+
+    private string _threeRunsFault = "";
+
+    /// <param name="hasPyTorch">Whether PyTorch can use the GPU. If not, there is no bare loop.</param>
     public Finding Run(bool hasPyTorch)
     {
-        var bare = hasPyTorch ? TimeBareLoop() : null;
-        var batchSize = bare?.BatchSize ?? BatchSize;
-        var steps = bare?.Steps ?? Steps;
-        var setup = Workspace.Load(workspace.Parse(CreateExperiment(batchSize, steps), $"cuda:{gpu}"));
+        var bare = hasPyTorch ? TimeBareLoops() : null;
+        var resNet = bare is { IsSlow: true } ? _reduced : _full;
+        var leNet = resNet with { Model = "lenet5" };
+        var cpuResNet = resNet with { Clients = Math.Min(resNet.Clients, Environment.ProcessorCount), Steps = 2 };
+        cpuResNet = cpuResNet with { Samples = cpuResNet.Clients * cpuResNet.BatchSize };
+        workspace.WriteImages(SpeedRun.Images, Math.Max(resNet.Samples, Workspace.ImageCount));
 
-        // The first round warms up. The second one also hashes and aggregates the model, as every round does.
-        var stepSeconds = workspace.Train(setup).Last.WallSeconds / steps;
+        var leNetOnGpu = leNet.Measure(workspace, leNet.Load(workspace, $"cuda:{gpu}"));
+        var setup = resNet.Load(workspace, $"cuda:{gpu}");
+        var resNetOnGpu = resNet.Measure(workspace, setup);
+        var detail = DescribeStep(setup, resNet.BatchSize, resNetOnGpu, bare?.ResNet);
+        var shared = MeasureThreeRuns(setup, leNet, resNet);
+        var leNetOnCpu = leNet.Measure(workspace, leNet.Load(workspace, "cpu"));
+        var resNetOnCpu = cpuResNet.Measure(workspace, cpuResNet.Load(workspace, "cpu"));
+        SpeedRow[] rows =
+        [
+            new("LeNet-5", "steps/s", leNetOnGpu.Steps, shared?[0].Steps, bare?.LeNet.Steps, leNetOnCpu.Steps),
+            new("ResNet-18", "steps/s", resNetOnGpu.Steps, shared?[1].Steps, bare?.ResNet.Steps, resNetOnCpu.Steps),
+            new("ResNet-18", "evaluated samples/s", resNetOnGpu.Samples, shared?[1].Samples, bare?.ResNet.Samples, resNetOnCpu.Samples),
+        ];
+        var device = $"{setup.Kernels.Torch}; Starling {BuildIdentity.FullVersion}; {Environment.ProcessorCount} cores";
+        var table = new SpeedTable(device, DescribeMethod(resNet, cpuResNet), rows, [rows[0].Conclude(), rows[1].Conclude()]);
+        return Finding.Ok(detail) with { Table = table };
+    }
+
+    // The first of the three is the worker that has trained alone.
+    private Rates[]? MeasureThreeRuns(RunSetup alone, params SpeedRun[] runs)
+    {
+        if (alone.Start.Storage is not WorkerStorage)
+        {
+            _threeRunsFault = " Three runs need Python workers, but this build trains on libtorch.";
+            return null;
+        }
+
+        using var others = new GpuPlaces([gpu, gpu], workspace.Catalogue);
+        try
+        {
+            return Array.ConvertAll(runs, run => run.Measure(
+                workspace, [run.Load(workspace, $"cuda:{gpu}"), .. others.Catalogues.Select(own => run.Load(workspace, "cuda:0", own))]));
+        }
+        catch (StarlingException e)
+        {
+            // The GPU may be too small, or admit only one process.
+            _threeRunsFault = $" Three runs failed: {e.Message.Split('\n')[0]}";
+            return null;
+        }
+    }
+
+    private string DescribeMethod(SpeedRun run, SpeedRun cpuResNet) =>
+        $"One round of FedAvg after a warm-up round, with default precision, on random 32 x 32 colour images: {run}, and an evaluation "
+        + $"of {run.Samples + Workspace.TestImageCount}. Three runs share the GPU, and their rates are added. The bare loop is plain "
+        + $"PyTorch with pinned uploads. The CPU uses all cores, and takes {cpuResNet} with ResNet-18.{_threeRunsFault}";
+
+    private string DescribeStep(RunSetup setup, int batchSize, Rates rates, Rates? bare)
+    {
         var ratio = bare is null
             ? "no PyTorch for this GPU to compare with"
-            : $"{stepSeconds / bare.Seconds:0.00} times a bare PyTorch loop ({1000 * bare.Seconds:0.0} ms)";
-        var share = TimeSamples(setup.Data.Train, batchSize) / stepSeconds;
-        return Finding.Ok(
-            $"{1000 * stepSeconds:0.0} ms per ResNet-18 step with {batchSize} images, {ratio}; "
-            + $"{100 * share:0.0} % of the time on samples; {DescribeMemory(setup)}");
+            : $"{bare.Steps / rates.Steps:0.00} times a bare PyTorch loop ({1000 / bare.Steps:0.0} ms)";
+        var share = TimeSamples(setup.Data.Train, batchSize) * rates.Steps;
+        return $"{1000 / rates.Steps:0.0} ms per ResNet-18 step with {batchSize} images, {ratio}; "
+            + $"{100 * share:0.0} % of the time on samples; {DescribeMemory(setup)}";
     }
 
-    private string CreateExperiment(int batchSize, int steps) =>
-        $$"""
-        {{keys}}
-        rounds: 2
-        data: { source: npz, path: {{Workspace.Images}}, clients: 1, loss_samples: 2, augment: { flip: true, crop: 4 } }
-        model: { kind: resnet18 }
-        local: { steps: {{steps}}, batch_size: {{batchSize}}, learning_rate: 0.001 }
-        algorithm: { name: fedavg }
-        evaluation: { every: 0 }
-        """;
-
-    private BareLoop TimeBareLoop()
+    private BareLoops TimeBareLoops()
     {
-        var answer = DoctorScript.Run(["time", $"{BatchSize}", $"{Steps}"], gpu, workspace.Folder, workspace.Cancellation);
-        return new(
-            answer.GetProperty("batch_size").GetInt32(), answer.GetProperty("steps").GetInt32(), answer.GetProperty("seconds").GetDouble());
+        string[] sizes = [.. FormatSizes(_full), .. FormatSizes(_reduced)];
+        var answer = DoctorScript.Run(["time", .. sizes], gpu, workspace.Folder, workspace.Cancellation);
+        return new(answer.GetProperty("is_slow").GetBoolean(), ReadRates("lenet5"), ReadRates("resnet18"));
+
+        Rates ReadRates(string model) => new(answer.GetProperty(model)[0].GetDouble(), answer.GetProperty(model)[1].GetDouble());
     }
+
+    private static string[] FormatSizes(SpeedRun run) => [$"{run.BatchSize}", $"{run.Clients * run.Steps}", $"{run.Samples}"];
 
     // Seconds to gather and augment one batch.
     private static double TimeSamples(Dataset data, int batchSize)
@@ -76,5 +119,5 @@ internal sealed class SpeedCheck(Workspace workspace, int gpu, string keys)
             : "the driver does not report the memory in use";
     }
 
-    private sealed record BareLoop(int BatchSize, int Steps, double Seconds);
+    private sealed record BareLoops(bool IsSlow, Rates LeNet, Rates ResNet);
 }

@@ -14,6 +14,8 @@ internal sealed class Workspace(Catalogue catalogue, CancellationToken cancellat
 
     public const int ImageCount = 64;
 
+    public const int TestImageCount = 2;
+
     private DirectoryInfo? _folder;
 
     public Catalogue Catalogue => catalogue;
@@ -25,11 +27,11 @@ internal sealed class Workspace(Catalogue catalogue, CancellationToken cancellat
 
     public string GetPath(string name) => Path.Combine(Folder, name);
 
-    public void WriteImages()
+    public void WriteImages(string name = Images, int trainCount = ImageCount)
     {
-        using var file = new NpzWriter(GetPath(Images));
+        using var file = new NpzWriter(GetPath(name));
         var random = new RandomKey(1).Stream(Purpose.Python);
-        foreach (var (prefix, count) in ((string, int)[])[("", ImageCount), ("test_", 2)])
+        foreach (var (prefix, count) in ((string, int)[])[("", trainCount), ("test_", TestImageCount)])
         {
             var pixels = new float[count * 3 * 32 * 32];
             for (var i = 0; i < pixels.Length; i++)
@@ -64,13 +66,21 @@ internal sealed class Workspace(Catalogue catalogue, CancellationToken cancellat
     }
 
     /// <summary>Runs all rounds in memory.</summary>
-    public TrainedModel Train(RunSetup setup)
+    /// <param name="setup">The run.</param>
+    /// <param name="afterFirstRound">Its time counts for no round.</param>
+    public TrainedModel Train(RunSetup setup, Action? afterFirstRound = null)
     {
         var start = setup.Start.ToArray();
         var loop = new RoundLoop(setup);
         var ledger = new MemoryLedger();
-        loop.Run(ledger, _ => { }, cancellation);
+        loop.Run(ledger, FinishRound, cancellation);
         return new(start, loop.Rounds.Models.Model.ToArray(), setup.Architecture.Parameters.Dim, ledger.Records[^1]);
+
+        void FinishRound(RoundRecord record)
+        {
+            if (record.Round == 1 && afterFirstRound is not null)
+                loop.Pause(afterFirstRound);
+        }
     }
 
     public void Dispose() => _folder?.Delete(recursive: true);
