@@ -34,7 +34,9 @@ def compute_with_integers(x):
 
 
 @pytest.mark.parametrize("length", [1, 3, 1001])
-def test_the_checksum_is_exact(length):
+@pytest.mark.parametrize("longest_whole", [0, 1001])
+def test_the_checksum_is_exact(monkeypatch, length, longest_whole):
+    monkeypatch.setattr("starling._gpu.vector_operations._SHORT_VECTOR", longest_whole)
     x = torch.randn(length, generator=torch.Generator().manual_seed(length))
     assert int(checksum(x)) % 2**64 == compute_with_integers(x)
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import struct
 import sys
-from typing import Any, Dict, List, Optional, Tuple
+from contextlib import contextmanager, nullcontext
+from typing import Any, ContextManager, Dict, Iterator, List, Optional, Tuple
 
 import torch
 from torch import Tensor
@@ -27,6 +28,7 @@ class Gpu:
         self.wants_benchmark = False
         """The plug-in's own `cudnn.benchmark`, which only a run with a `precision` follows."""
         self._vectors: Dict[int, Tensor] = {}
+        self._failed_allocations = 0
 
     @engine_call
     def open_gpu(self) -> Tuple[Optional[str], Optional[str]]:
@@ -72,6 +74,23 @@ class Gpu:
             return int(result.item())
         return int(struct.unpack("q", struct.pack("d", result.item()))[0])
 
+    def watch_allocations(self) -> ContextManager[None]:
+        """Add a note if a block succeeds although an allocation has failed. PyTorch then may have chosen another convolution algorithm."""
+        return nullcontext() if self.device is None else self._note_failed_allocations(self.device)
+
+    @contextmanager
+    def _note_failed_allocations(self, device: torch.device) -> Iterator[None]:
+        try:
+            yield
+        finally:
+            before = self._failed_allocations
+            self._failed_allocations = count_failed_allocations(device)
+        if self._failed_allocations > before:
+            notes.add(
+                "The GPU was nearly full, so PyTorch may have chosen other convolution algorithms, and this run may not be reproducible; "
+                "to make it so, free the GPU's memory and train it again."
+            )
+
     def view(self, name: List[int]) -> Tensor:
         """Return a vector."""
         number, offset, length = name
@@ -91,6 +110,12 @@ class Gpu:
             values = (self.view(value) if isinstance(value, list) else float(value) if isinstance(value, str) else value for value in arguments)
             return getattr(vector_operations, name)(*values)
         return None
+
+
+def count_failed_allocations(device: torch.device) -> int:
+    """Return how often this process has run out of memory on a device, also if the error was caught."""
+    # `memory_stats` has the same number, but sorts all statistics first.
+    return int(torch.cuda.memory_stats_as_nested_dict(device).get("num_ooms", 0)) if device.type == "cuda" else 0
 
 
 def _advise_on_kernel_error(error: RuntimeError) -> str:

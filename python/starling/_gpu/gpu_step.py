@@ -37,7 +37,9 @@ def compute_on_gpu(network: Union[Network, TaskNetwork], gpu: Gpu, call: Dict[st
     finally:
         constants.flag = None
     first_failure = flags[_LOSS_FLAG]
-    first_failure.add_((first_failure == 0) & ~loss.isfinite().to(flags.device), alpha=call["step"] + 1)
+    # This takes two operators, and `~loss.isfinite()` takes five.
+    has_failed = (loss - loss) != 0
+    first_failure.add_((first_failure == 0) & has_failed.to(flags.device), alpha=call["step"] + 1)
     return True
 
 

@@ -15,8 +15,9 @@ from torch import Tensor
 _INCREMENT = 0x9E3779B97F4A7C15 - 2**64
 _MULTIPLIERS = (0xBF58476D1CE4E5B9 - 2**64, 0x94D049BB133111EB - 2**64)
 
-# An element takes four times its size in temporaries.
+# An element takes four times its size in temporaries, so a long vector is hashed in parts.
 _CHECKSUM_PARTS = 4
+_SHORT_VECTOR = 1 << 20
 
 
 def copy(z: Tensor, x: Tensor) -> None:
@@ -104,22 +105,25 @@ def all_finite(x: Tensor) -> Tensor:
 
 def checksum(x: Tensor) -> Tensor:
     """Return the sum modulo 2⁶⁴ of a hash of each element's bits and position. It is exact, so the order of summation does not matter."""
-    total = torch.zeros((), dtype=torch.int64, device=x.device)
-    start = 1
-    for bits in x.view(torch.int32).chunk(_CHECKSUM_PARTS):
-        hashes = torch.arange(start, start + len(bits), device=x.device)
-        hashes.mul_(_INCREMENT).add_(bits)
-        for multiplier in _MULTIPLIERS:
-            hashes.mul_(multiplier)
-            hashes.bitwise_xor_(hashes.bitwise_right_shift(32).bitwise_and_(0xFFFFFFFF))
-        total.add_(hashes.sum())
-        start += len(bits)
-    return total
+    bits = x.view(torch.int32)
+    if len(bits) <= _SHORT_VECTOR:
+        return _sum_hashes(bits, start=1)
+    parts = bits.chunk(_CHECKSUM_PARTS)
+    return torch.stack([_sum_hashes(part, start=1 + i * len(parts[0])) for i, part in enumerate(parts)]).sum()
 
 
 def peak_bytes(x: Tensor) -> Tensor:
     """Return the most memory that this process has reserved on the GPU of x, or 0 on another kind of device."""
     return torch.tensor(torch.cuda.max_memory_reserved(x.device) if x.is_cuda else 0, dtype=torch.float64)
+
+
+def _sum_hashes(bits: Tensor, start: int) -> Tensor:
+    hashes = torch.arange(start, start + len(bits), device=bits.device)
+    hashes.mul_(_INCREMENT).add_(bits)
+    for multiplier in _MULTIPLIERS:
+        hashes.mul_(multiplier)
+        hashes.bitwise_xor_(hashes.bitwise_right_shift(32).bitwise_and_(0xFFFFFFFF))
+    return hashes.sum()
 
 
 def _scaled(a: float, x: Tensor) -> Tensor:

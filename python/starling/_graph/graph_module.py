@@ -7,7 +7,7 @@ If an experiment has no Python plug-in, the engine starts its workers with this 
 from __future__ import annotations
 
 import json
-from typing import Dict, List, Tuple, Union
+from typing import Any, Dict, List, Tuple, Union
 
 import torch
 from torch import Tensor, nn
@@ -27,10 +27,11 @@ class GraphModule(nn.Module):
             path, _, leaf = name.rpartition(".")
             self._find_owner(path).register_parameter(leaf, nn.Parameter(torch.zeros(shape)))
         self._cumulative = _average_cumulatively(self._graph["training"])
+        # `named_parameters` is too slow for every step.
+        self._tables = [(f"{path}." if path else "", table) for path, layer in self.named_modules() for table in _list_tables(layer)]
 
     def forward(self, x: Tensor) -> Union[Tensor, Tuple[Tensor, ...]]:
-        tensors: Dict[str, Tensor] = dict(self.named_buffers())
-        tensors.update(self.named_parameters())
+        tensors: Dict[str, Tensor] = {prefix + name: tensor for prefix, table in self._tables for name, tensor in table.items()}
         samples = x.reshape(len(x), *self._graph["input"])
         outputs = graph_interpreter.run(self._choose_program(), tensors, samples)
         return outputs[0] if len(outputs) == 1 else tuple(outputs)
@@ -63,6 +64,11 @@ class GraphModule(nn.Module):
         else:
             program = self._graph["training"]
         return program
+
+
+def _list_tables(layer: nn.Module) -> List[Dict[str, Any]]:
+    tables: List[Dict[str, Any]] = [layer._buffers, layer._parameters]
+    return [table for table in tables if table]
 
 
 def _average_cumulatively(program: Json) -> Json:

@@ -135,6 +135,7 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena, are
     arena.on_resize = worker.place
     # In constructors and checked calls, an uninitialised tensor still gives NaN at once.
     connection.around_training = lambda: nullcontext() if arena.is_checked else skip_filling()
+    connection.around_call = worker.gpu.watch_allocations
     algorithms = AlgorithmWorker(program, connection, worker, areas)
     checks = [StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]
     native = [NativeWorker(program, worker, connection), NativeTask(worker, connection)]

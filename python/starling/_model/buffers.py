@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import Any, Dict, Iterator, List, Sequence, Tuple
+from typing import Any, Callable, Dict, Iterator, List, Sequence, Tuple
 
 import torch
 from torch import Tensor, nn
 from torch.nn.modules.batchnorm import _BatchNorm
 
 from .._common.copying import copy_all
+from .module_mode import set_mode
 from .placement import are_equal
 
 
@@ -39,7 +40,7 @@ class Buffers:
     @property
     def tensors(self) -> Dict[str, Tensor]:
         """The buffers by name."""
-        return {key: getattr(owner, name) for key, (owner, name) in self._places.items()}
+        return dict(zip(self._places, self._look_up()))
 
     @contextmanager
     def cumulative(self, is_first: bool) -> Iterator[None]:
@@ -62,7 +63,7 @@ class Buffers:
 
     def train(self) -> nn.Module:
         """Put the module in training mode, except for the owners of frozen buffers, and return it."""
-        self._module.train()
+        set_mode(self._module, is_training=True)
         for owner in self._owners:
             self._freeze(owner, None)
         return self._module
@@ -73,27 +74,40 @@ class Buffers:
 
     def gather(self) -> Tensor:
         """Return a copy of s on the device of the buffers."""
-        tensors = self.tensors
-        for (key, tensor), shape in zip(tensors.items(), self._shapes):
+        tensors = self._look_up()
+        if not tensors:
+            return torch.empty(0)
+        for key, tensor, shape in zip(self._places, tensors, self._shapes):
             if tensor is None or tensor.shape != shape:
                 raise _resized(self._module, key)
-        parts = [tensor.detach().reshape(-1).float() for tensor in tensors.values()]
-        return torch.cat([part.to(parts[0].device) for part in parts]) if parts else torch.empty(0)
+        with torch.no_grad():
+            parts = [tensor if tensor.dim() == 1 else tensor.reshape(-1) for tensor in tensors]
+            device = parts[0].device
+            parts = [part if part.device == device else part.to(device) for part in parts]
+            for positions in _group_other_types(parts).values():
+                _convert_together(parts, positions, Tensor.float)
+            return torch.cat(parts)
 
     def write(self, s: Tensor) -> None:
         """Set the buffers to s."""
-        # One transfer to a GPU is faster than one for each buffer.
-        s = s.to(next(iter(self.tensors.values()), s).device)
-        targets = []
-        sources = []
-        for (owner, name), values, shape in zip(self._places.values(), s.split_with_sizes(self._sizes), self._shapes):
-            tensor = getattr(owner, name)
+        tensors = self._look_up()
+        if not tensors:
+            return
+        for (owner, name), tensor in zip(self._places.values(), tensors):
             # A module that assigns to a buffer may have attached it to a graph.
             if tensor.requires_grad and not isinstance(tensor, nn.Parameter):
-                tensor = owner._buffers[name] = tensor.detach()
-            targets.append(tensor.data)
-            sources.append((values if tensor.is_floating_point() else values.round()).view(shape))
-        copy_all(targets, sources)
+                owner._buffers[name] = tensor.detach()
+        # One transfer to a GPU is faster than one for each buffer.
+        parts = list(s.to(tensors[0].device).split_with_sizes(self._sizes))
+        for dtype, positions in _group_other_types(tensors).items():
+            if not dtype.is_floating_point:
+                _convert_together(parts, positions, lambda values: values.round().to(dtype))
+        sources = [part if len(shape) == 1 else part.view(shape) for part, shape in zip(parts, self._shapes)]
+        copy_all([tensor.data for tensor in tensors], sources)
+
+    # A module's `getattr` is slow, and is needed only for frozen parameters.
+    def _look_up(self) -> List[Any]:
+        return [owner._buffers[name] if name in owner._buffers else getattr(owner, name) for owner, name in self._places.values()]
 
     def _freeze(self, owner: nn.Module, _: Any) -> None:
         if self.are_frozen or self._are_constant:
@@ -127,6 +141,22 @@ def require_float32(module: nn.Module, key: str, value: Tensor) -> None:
             f"{type(module).__name__}: the buffer {key} belongs to a layer whose buffers change, but float32 cannot hold its values; "
             "move it to a layer of its own"
         )
+
+
+def _group_other_types(tensors: Sequence[Tensor]) -> Dict[torch.dtype, List[int]]:
+    groups: Dict[torch.dtype, List[int]] = {}
+    for position, tensor in enumerate(tensors):
+        if tensor.dtype != torch.float32:
+            groups.setdefault(tensor.dtype, []).append(position)
+    return groups
+
+
+# A GPU then runs one kernel for all of BatchNorm's counters, and not one for each.
+def _convert_together(parts: List[Tensor], positions: List[int], convert: Callable[[Tensor], Tensor]) -> None:
+    chosen = [parts[position] for position in positions]
+    converted = convert(torch.cat(chosen)).split_with_sizes([part.numel() for part in chosen])
+    for position, part in zip(positions, converted):
+        parts[position] = part
 
 
 def _resized(module: nn.Module, key: str) -> TypeError:

@@ -17,6 +17,7 @@ from ..task import logits_of
 from . import losses
 from .buffers import Buffers, restore_changed
 from .losses import Loss
+from .module_mode import set_mode
 from .placement import Placement
 from .precision_key import Autocast
 from .probabilities import convert_to_logits
@@ -154,7 +155,7 @@ class Network:
 
     def layers(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
         """Return the outputs, of shape (rows, outputs), and the representation, of shape (rows, width), in evaluation mode."""
-        self.module.eval()
+        set_mode(self.module, is_training=False)
         self._seed(inputs)
         with torch.no_grad():
             values = self.forward(inputs)

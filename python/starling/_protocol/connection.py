@@ -32,6 +32,8 @@ class Connection:
         self._asking = threading.RLock()
         self.around_training: Callable[[], ContextManager[None]] = nullcontext
         """Returns the context in which a training call runs."""
+        self.around_call: Callable[[], ContextManager[None]] = nullcontext
+        """Returns the context in which each line of the engine is answered."""
         os.dup2(2, 1)
         getattr(sys.stdout, "reconfigure")(line_buffering=True)
         terminal.share_output()
@@ -79,7 +81,9 @@ class Connection:
     def _answer(self, line: str) -> None:
         name, *arguments = json.loads(line)
         try:
-            self._say(["ok", self.dispatch(name, arguments), notes.take()])
+            with self.around_call():
+                answer = self.dispatch(name, arguments)
+            self._say(["ok", answer, notes.take()])
         except (Exception, SystemExit) as failure:
             self._say(["error", self._explain(failure), notes.take(), type(failure).__name__])
 

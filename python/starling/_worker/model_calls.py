@@ -25,6 +25,7 @@ from .._model import precision_key
 from .._model.device_rules import uses_gpu_rules
 from .._model.network import Network
 from .._model.strict_mode import StrictMode
+from .._model.trained_parameters import CopiedParameters
 from .._plugin.plugin_loader import Program
 from .._protocol.calls import engine_call, training_call
 from .._protocol.connection import Arena, Connection
@@ -71,6 +72,8 @@ class Worker:
         self.strict_mode = StrictMode()
         self._precision_flags = ExitStack()
         self._is_lent = False
+        self._held_buffers = torch.empty(0)
+        self._kept_batch: Optional[Tuple[str, Tensor, Tensor]] = None
 
     @property
     def own(self) -> Union[Network, TaskNetwork]:
@@ -105,6 +108,8 @@ class Worker:
         self._precision_flags.close()
         was_large = self.gpu.device is not None or (self._network is not None and self._choose_form(self._description).is_large)
         self._network = None
+        self._held_buffers = torch.empty(0)
+        self._kept_batch = None
         self.check = None
         self.strict_mode = StrictMode()
         if was_large:
@@ -151,7 +156,7 @@ class Worker:
         self, rows: int, scale: float, are_frozen: bool, of_representation: Optional[bool], on_gpu: Optional[Dict[str, Any]],
         crc: Optional[int],
     ) -> Tuple[bool, int]:
-        inputs, labels, end = self.view_samples(rows)
+        inputs, labels, end = self._read_batch(rows, None if on_gpu is None else on_gpu["batch"])
         into = self._choose_gradient_vector()
 
         def term(z: Tensor, representation: Tensor) -> Tensor:
@@ -241,7 +246,7 @@ class Worker:
     def find_sample_buffers(self, rows: int, shape: List[int]) -> Tuple[Tensor, Tensor, Tensor]:
         """Returns a task's references in shared memory, and the room after them for the inputs and the int32 labels."""
         fields = self.view_samples(rows)[0]
-        at = self._arena.vectors * self.dim + self.own.buffers.dim + fields.numel()
+        at = self._find_samples() + fields.numel()
         inputs = self.view_memory(at, rows * math.prod(shape)).view(rows, *shape)
         return fields, inputs, self.view_memory(at + inputs.numel(), rows, torch.int32)
 
@@ -252,6 +257,24 @@ class Worker:
         self.own.memory.load(x[:self.dim])
         if len(x) > self.dim:
             self.shared_buffers().copy_(x[self.dim:])
+
+    @engine_call
+    def hold(self, name: Optional[List[int]]) -> None:
+        """Like `load`, for the following pieces of an evaluation. The buffers stay on the GPU."""
+        x = self.vector(0) if name is None else self.gpu.view(name)
+        self.own.memory.flat.copy_(x[:self.dim])
+        buffers = self.shared_buffers() if name is None else x[self.dim:]
+        self._held_buffers = buffers.to(self.gpu.device, copy=True) if len(buffers) else torch.empty(0)
+
+    def restore_evaluated_model(self) -> None:
+        """Gives the module the tensors that the engine has sent for an evaluation, because the previous piece may have changed them."""
+        if self.gpu.device is None:
+            self.load_shared_buffers()
+            return
+        # A task sets its parameters itself.
+        if isinstance(self.own.memory, CopiedParameters):
+            self.own.memory.push()
+        self.load_buffers(False, self._held_buffers)
 
     # A tensor of its own: of a slice, autograd would take a gradient that is written for a changed input.
     def vector(self, place: int) -> Tensor:
@@ -293,11 +316,22 @@ class Worker:
 
     def view_samples(self, rows: int) -> Tuple[Tensor, Tensor, int]:
         """Returns the inputs and labels in shared memory, and the position after them."""
-        at, width = self._arena.vectors * self.dim + self.own.buffers.dim, rows
-        for size in self.own.shape:
-            width *= size
+        at = self._find_samples()
+        width = rows * math.prod(self.own.shape)
         inputs, labels = self.own.batch(self.view_memory(at, width).view(rows, *self.own.shape), self.view_memory(at + width, rows))
         return inputs, labels, at + width + rows
+
+    def _read_batch(self, rows: int, name: Optional[str]) -> Tuple[Tensor, Tensor, int]:
+        if name is None:
+            return self.view_samples(rows)
+        if self._kept_batch is None or self._kept_batch[0] != name:
+            self._kept_batch = (name, *self.view_samples(rows)[:2])
+        _, inputs, labels = self._kept_batch
+        # The module or its loss may change them in place.
+        return inputs.clone(), labels.clone(), self._find_samples() + rows * (math.prod(self.own.shape) + 1)
+
+    def _find_samples(self) -> int:
+        return self._arena.vectors * self.dim + self.own.buffers.dim
 
     # The engine sends the parameters with every call, so the gradient can overwrite them. That keeps one vector less in the cache.
     def _choose_gradient_vector(self) -> Optional[Tensor]:

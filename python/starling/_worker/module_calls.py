@@ -68,7 +68,7 @@ class ModuleCalls:
     @engine_call
     def outputs(self, rows: int) -> List[int]:
         inputs, labels, end = self._worker.view_samples(rows)
-        self._worker.load_shared_buffers()
+        self._worker.restore_evaluated_model()
         z, losses = self.network.evaluate(inputs, labels)
         self._worker.view_memory(end, len(z)).copy_(z)
         if len(losses):

@@ -48,7 +48,7 @@ class TaskCalls:
     @engine_call
     def results(self, rows: int, for_metrics: bool, wanted: List[str]) -> None:
         inputs, labels, end = self._worker.view_samples(rows)
-        self._worker.load_shared_buffers()
+        self._worker.restore_evaluated_model()
         evaluated = references(inputs)
         self.network.read_ahead.expect_unless_busy(evaluated)
         table = TaskEvaluation(self.network, wanted, for_metrics).compute_table(evaluated, labels).reshape(-1)

@@ -37,7 +37,8 @@ internal sealed class GpuChecks(PythonProgram program, PythonModel model, int di
     }
 
     /// <summary>Names the vectors of a gradient. Outside of a client's call there are no flags, so the worker checks at once.</summary>
-    public object DescribeGradient(WorkerVectors vectors, Vector x, Vector into)
+    /// <param name="batch">A name under which the worker keeps the batch on its GPU, or null.</param>
+    public object DescribeGradient(WorkerVectors vectors, Vector x, Vector into, string? batch)
     {
         if (_call is not null && _flags is null)
         {
@@ -51,6 +52,7 @@ internal sealed class GpuChecks(PythonProgram program, PythonModel model, int di
             into = vectors.NameOf(into.Storage),
             flags = _flags is null ? null : vectors.NameOf(_flags),
             step = _call?.Steps,
+            batch,
         };
     }
 

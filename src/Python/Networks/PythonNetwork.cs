@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Starling.Algorithms.Local;
-using Starling.Training.LinearAlgebra;
 
 namespace Starling.Python.Networks;
 
@@ -19,6 +18,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
 
     private readonly LoadedSamples _samples = new(model.Features);
     private readonly GpuChecks _checks = new(program, model, dim);
+    private readonly RepeatedBatches _batches = new();
     private bool _areBuffersFrozen;
     private SampleDraws? _draws;
     private UpcomingBatches? _upcoming;
@@ -54,7 +54,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     {
         using var scope = new VectorScope();
         var g = accumulate ? into.Empty() : into;
-        var onGpu = x.Storage is WorkerStorage ? _checks.DescribeGradient(process.GpuVectors!, x, g) : null;
+        var onGpu = x.Storage is WorkerStorage ? DescribeOnGpu(process, x, g) : null;
         if (ComputeGradient(process, x, scale, term, onGpu) is not { } place)
             return false;
         if (g.Storage is FlatStorage)
@@ -166,27 +166,18 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     {
         var samples = new LoadedSamples(model.Features);
         samples.Load(data, rows);
-        if (report is not null)
+        var evaluation = new WorkerEvaluation(program, model, dim, x, samples);
+        if (report is null)
         {
-            EvaluateTask(x, samples, data.References?.Draws, report, into, start);
+            evaluation.EvaluateModule(data, rows, into, start);
             return;
         }
 
-        var (z, losses) = program.With(model, process =>
+        evaluation.EvaluateTask(report, into, start, process =>
         {
-            var end = Send(process, x, samples, outputs: (model.Outputs + 1) * samples.Count);
-            var sizes = process.Ask(WorkerCall.ComputeOutputs(samples.Count));
-            var (z, losses) = (new float[sizes[0].GetInt32()], new float[sizes[1].GetInt32()]);
-            process.Read(end, z);
-            process.Read(end + z.Length, losses);
-            return (z, losses);
+            SendStep(process, data.References?.Draws);
+            _upcoming?.Announce(process, samples.Inputs);
         });
-        if (model.IsText)
-            TokenLoss.Evaluate(RowKernels.Here, z, samples, into, start);
-        else
-            Loss.Evaluate(model.Loss, Array.ConvertAll(z, value => (double)value), model.Outputs, data, rows, into, start);
-        for (var i = 0; i < losses.Length; i++)
-            into.Losses[start + i] = losses[i];
     }
 
     /// <summary>Compares the module with a new one that has the tensors x, on a few evenly spaced samples.</summary>
@@ -234,6 +225,10 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
         }
     }
 
+    // A task has its own cache of batches.
+    private object DescribeOnGpu(PythonProcess process, Vector x, Vector into) =>
+        _checks.DescribeGradient(process.GpuVectors!, x, into, model.IsTask ? null : _batches.NameIfKept(_samples));
+
     private object DescribeFit(LocalFit fit) => new
     {
         round = fit.Context.Round,
@@ -253,33 +248,6 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             process.Defer(WorkerCall.SetStep(draws is { Key: var key, Step: var step } ? [key.Round, key.Client, step - 1] : []));
     }
 
-    // The columns are those of TaskEvaluation.compute_table in Python.
-    private void EvaluateTask(Vector x, LoadedSamples samples, SampleDraws? draws, TaskReport task, SampleResults into, int start)
-    {
-        const int loss = 0, weight = 1, accuracy = 2, predicted = 3, score = 4, metrics = 5;
-        var width = metrics + task.Metrics.Count;
-        var table = new float[samples.Count * width];
-        program.With(model, process =>
-        {
-            var end = Send(process, x, samples, table.Length);
-            string[] wanted = into.IsLossOnly ? ["loss"] : ["loss", "accuracy", .. task.Metrics.Take(into.TaskMetrics.Length)];
-            SendStep(process, draws);
-            _upcoming?.Announce(process, samples.Inputs);
-            process.Ask(WorkerCall.EvaluateTask(samples.Count, into.ForMetrics && task.ScoresClasses, wanted));
-            process.Read(end, table);
-            return true;
-        });
-        into.WeighsShares = task.HasOwnAccuracy;
-        foreach (var (i, row) in table.Chunk(width).Index())
-        {
-            (into.Losses[start + i], into.Weights[start + i], into.Shares[start + i]) = (row[loss], row[weight], row[accuracy]);
-            if (into.ForMetrics)
-                (into.Predicted[start + i], into.Scores[start + i]) = ((int)row[predicted], row[score]);
-            foreach (var (metric, values) in into.TaskMetrics.Index())
-                values[start + i] = row[metrics + metric];
-        }
-    }
-
     private float[] RoomFor(Layer layer) => new float[_samples.Count * (layer == Layer.Outputs ? model.Outputs : model.Width)];
 
     private void RequireFinite(Func<PythonProcess, bool> work)
@@ -291,18 +259,13 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     /// <summary>Returns the place behind the samples, where there is room for the outputs. x is null if the call supplies it.</summary>
     public long Send(PythonProcess process, Vector? x, LoadedSamples samples, int outputs)
     {
-        process.Prepare(model, dim, vectors: 2, (samples.Count * (model.Features + 1L)) + outputs);
-        if (x?.Storage is FlatStorage)
-        {
-            process.Write(0, x.Values[..dim]);
-            process.Write(process.Buffers, x.Values[dim..]);
-        }
-
-        if (x is not null && process.GpuVectors is { } vectors)
+        var end = process.WriteSamples(model, dim, samples, outputs);
+        if (x is null)
+            return end;
+        process.WriteModel(x, dim);
+        if (process.GpuVectors is { } vectors)
             process.Ask(WorkerCall.LoadParameters(vectors.NameOf(x.Storage)));
         GC.KeepAlive(x);
-        process.Write(process.Samples, samples.Inputs);
-        process.Write(process.Samples + samples.Inputs.Length, samples.Batch.Targets);
-        return process.Samples + samples.Inputs.Length + samples.Count;
+        return end;
     }
 }

@@ -90,6 +90,7 @@ internal sealed class WorkerCall
     public static WorkerCall CreateTransferArea(int numbers) => new("transfer_area", [numbers]);
     public static WorkerCall RunOperations(List<object?[]> queue) => new("operations", [queue]);
     public static WorkerCall LoadParameters(long[]? vector) => new("load", [vector]);
+    public static WorkerCall HoldModel(long[]? vector) => new("hold", [vector]);
     public static WorkerCall RejectBuffer(int number) => new("reject_buffer", [number]);
 
     // starling.Client.

@@ -30,6 +30,9 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     /// <summary>The vectors on its GPU, once that has been opened.</summary>
     public WorkerVectors? GpuVectors { get; set; }
 
+    /// <summary>The model that its GPU still has from its last call, if that was a piece of an evaluation.</summary>
+    public EvaluatedModel? EvaluatedModel { get; set; }
+
     /// <summary>Whether it waits for a call, and may be lent again.</summary>
     public bool IsReusable => _isIdle && _openRequests == 0 && !_isRetired;
 
@@ -83,6 +86,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     /// <exception cref="StarlingException">It failed: the place in the user's file, and the reason.</exception>
     public JsonElement Ask(WorkerCall call, Action<JsonElement>? serve = null)
     {
+        EvaluatedModel = null;
         var calls = _deferred;
         _deferred = [];
         calls.Add(Run?.WrapIfDue(call, _dim) ?? call);

@@ -87,6 +87,7 @@ internal sealed class ModelEvaluation
     public ModelResults At(IModels models, int round)
     {
         var x = models.Model;
+        using var held = EvaluatedModel.Hold(x);
         var hasLoss = _setup.Experiment.Task is not { HasLoss: false };
         var train = _clients.Length == 0 || !hasLoss ? null : TrainResults(x);
         var test = _testRows.Length == 0 ? null : EvaluateRows(x, _setup.Data.Test!, _testRows, _test);

@@ -75,7 +75,7 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers, IEvaluati
             TrainLoss = trainLoss,
             TestLoss = testLoss,
             TestAccuracy = results.TestAccuracy,
-            ConsensusDistance = models.ConsensusDistance,
+            ConsensusDistance = models.MeasureDistanceFromLastMean(),
             MeanNodeAccuracy = EvaluationAt(record.Round).EvaluateNodes(models, record.Round),
             Extra = results.Requested is { } requested && record.Extra is { } timing
                 ? requested.Concat(timing).ToDictionary()

@@ -25,6 +25,8 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
     /// <summary>Of the shared part, on which alone nodes are to agree.</summary>
     public double? ConsensusDistance => shared.ConsensusDistance;
 
+    public double? MeasureDistanceFromLastMean() => shared.MeasureDistanceFromLastMean();
+
     public string? Remark => shared.Remark;
 
     public int Count => shared.NodeModels.Count;

@@ -30,6 +30,9 @@ public interface IModels
     /// <summary>The consensus distance (1/N) Σ ‖x_i − x̄‖² over the nodes, or null if there is a server.</summary>
     double? ConsensusDistance => null;
 
+    /// <summary>Like <see cref="ConsensusDistance"/>, if no node has changed since <see cref="Model"/> was last read.</summary>
+    internal double? MeasureDistanceFromLastMean() => ConsensusDistance;
+
     /// <summary>A warning if the parameters are finite but unreliable; otherwise null.</summary>
     string? Remark => null;
 }

@@ -37,15 +37,7 @@ internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read
         get
         {
             FormMean();
-            double sum = 0;
-            foreach (var node in _evaluated.Select(read))
-            {
-                node.Storage.CopyToHost(_row);
-                for (var j = 0; j < dim; j++)
-                    sum += (_row[j] - _mean[j]) * (_row[j] - _mean[j]);
-            }
-
-            return sum / _evaluated.Length;
+            return MeasureDistanceFromLastMean();
         }
     }
 
@@ -66,6 +58,19 @@ internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read
         var all = setup.IsGossip ? setup.EvaluatedNodes : [];
         var present = Array.FindAll(all, node => !isAbsent(node));
         return present.Length > 0 ? present : all;
+    }
+
+    public double? MeasureDistanceFromLastMean()
+    {
+        double sum = 0;
+        foreach (var node in _evaluated.Select(read))
+        {
+            node.Storage.CopyToHost(_row);
+            for (var j = 0; j < dim; j++)
+                sum += (_row[j] - _mean[j]) * (_row[j] - _mean[j]);
+        }
+
+        return sum / _evaluated.Length;
     }
 
     private void FormMean()

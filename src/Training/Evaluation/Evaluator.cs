@@ -19,7 +19,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <param name="into">Receives the results; at least as long as <paramref name="rows"/>.</param>
     /// <returns><paramref name="into"/>.</returns>
     public SampleResults Evaluate(Vector x, Dataset data, ReadOnlyMemory<int> rows, SampleResults into) =>
-        InPieces(data, rows, into, (network, piece, start) => EvaluatePiece(network, x, data, piece.Span, into, start));
+        InPieces(x, data, rows, into, (network, piece, start) => EvaluatePiece(network, x, data, piece.Span, into, start));
 
     /// <summary>Evaluates the named samples with their inputs moved against the model.</summary>
     /// <param name="x">Parameters, shape (d).</param>
@@ -30,7 +30,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <returns><paramref name="into"/>.</returns>
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     internal SampleResults Evaluate(Vector x, Dataset data, ReadOnlyMemory<int> rows, Perturbation how, SampleResults into) =>
-        InPieces(data, rows, into, (network, piece, start) =>
+        InPieces(x, data, rows, into, (network, piece, start) =>
         {
             network.Load(data, piece.Span);
             var moved = data.Subset(piece.Span).WithFeatures(network.Perturb(x, how, random: null).ToArray());
@@ -44,7 +44,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <param name="counts">The number of samples of each client.</param>
     /// <param name="into">Receives the results; at least as long as <paramref name="rows"/>.</param>
     internal SampleResults EvaluateClients(Vector x, Dataset data, ReadOnlyMemory<int> rows, int[] counts, SampleResults into) =>
-        InPieces(data, rows, into, (network, piece, start) => EvaluatePiece(network, x, data, piece.Span, into, start), counts);
+        InPieces(x, data, rows, into, (network, piece, start) => EvaluatePiece(network, x, data, piece.Span, into, start), counts);
 
     /// <summary>Evaluates at most <see cref="INetwork.Capacity"/> samples on the calling thread.</summary>
     /// <param name="network">The thread's network.</param>
@@ -62,7 +62,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     }
 
     private SampleResults InPieces(
-        Dataset data, ReadOnlyMemory<int> rows, SampleResults into, Action<INetwork, ReadOnlyMemory<int>, int> evaluate,
+        Vector x, Dataset data, ReadOnlyMemory<int> rows, SampleResults into, Action<INetwork, ReadOnlyMemory<int>, int> evaluate,
         int[]? counts = null)
     {
         var (size, pieces, end) = (networks[0].Capacity, new List<(int Start, int Length)>(), 0);
@@ -76,6 +76,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
         // With several threads, it is not known in advance which of them evaluates a piece.
         if (networks is [{ ReadsAhead: true } only] && data.References is { } references)
             only.Expect(pieces.ConvertAll(piece => references.InStep(rows.Slice(piece.Start, piece.Length).ToArray(), ofBatch: null)));
+        using var held = pieces.Count > 1 ? EvaluatedModel.Hold(x) : null;
         ThreadTeam.Share(networks.Count, pieces.Count, (thread, i) =>
         {
             Cancellation.ThrowIfCancellationRequested();
