@@ -202,7 +202,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetValue(_gpus) is not null && parsed.GetValue(_seeds) is null)
             throw new InputException("--gpus: this option is for a study; add --seeds 5. For a single run, use --set device=cuda:N.");
         if (isRemote && parsed.GetValue(_gpus) is not null)
-            throw GpuPlaces.RejectServer();
+            throw new InputException("--gpus: a server uses the GPUs of `serve --device`; remove the option, or run the study locally.");
         if (isRemote && parsed.GetValue(_keepCheckpoints))
             throw new InputException("--keep-checkpoints: a server sends no checkpoints; remove the option, or run the study locally.");
         if (isRemote && parsed.GetValue(_page))

@@ -1,9 +1,12 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 
 namespace Starling;
 
 /// <summary>Runs studies, as <c>starling run --seeds</c> does. Nothing is printed.</summary>
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The second overload's priority keeps the meaning of every call without gpus.")]
 public static class StudyExtensions
 {
     /// <summary>Runs each file with several seeds, and compares it with the first one.</summary>
@@ -25,10 +28,6 @@ public static class StudyExtensions
     /// <param name="tuneSeeds">The number of seeds over which each candidate is averaged.</param>
     /// <param name="allowOtherCode">Whether to train even if the server has another build of your code.</param>
     /// <param name="report">Receives each note and warning that the command would print, from one thread at a time.</param>
-    /// <param name="gpus">
-    /// As <c>--gpus</c>: the index of a GPU for each run at a time, such as <c>[0, 0, 1]</c>. The default, null, trains one run at a time
-    /// on the GPU that the key <c>device</c> names.
-    /// </param>
     /// <param name="cancellation">Stops the study. Runs that are already on a server continue there, for the next call.</param>
     /// <returns>The rows of <c>table.csv</c>, in its order.</returns>
     /// <exception cref="InputException">A file or an argument is invalid. The errors name the options of the command.</exception>
@@ -46,51 +45,69 @@ public static class StudyExtensions
         this Catalogue catalogue, string[] files, int seeds, Dictionary<string, object[]>? vary = null, string folder = "study",
         IReadOnlyList<string>? set = null, Dictionary<string, object[]>? tune = null, string? measure = null, Uri? server = null,
         string? token = null, int tuneSeeds = 1, bool allowOtherCode = false, Action<string>? report = null,
-        IReadOnlyList<int>? gpus = null, CancellationToken cancellation = default)
+        CancellationToken cancellation = default)
+    {
+        CheckArguments(catalogue, files, folder);
+        var call = new StudyCall(files, seeds, vary, folder, set, tune, measure, tuneSeeds, report)
+        {
+            Server = server,
+            Token = token,
+            AllowsOtherCode = allowOtherCode,
+        };
+        return Task.Run(() => RunStudyAsync(catalogue, call, cancellation), cancellation);
+    }
+
+    /// <summary>Runs a study with several runs at a time on GPUs, as <c>--gpus</c> does. Its arms need <c>device: cuda</c>.</summary>
+    /// <remarks>
+    /// <c>gpus</c> has the index of a GPU for each run at a time, such as <c>[0, 0, 1]</c>. The other parameters, the result and the errors
+    /// are those of the overload without it.
+    /// </remarks>
+    [OverloadResolutionPriority(-1)]
+    public static Task<IReadOnlyList<StudyRow>> StudyAsync(
+        this Catalogue catalogue, string[] files, int seeds, IReadOnlyList<int> gpus, Dictionary<string, object[]>? vary = null,
+        string folder = "study", IReadOnlyList<string>? set = null, Dictionary<string, object[]>? tune = null, string? measure = null,
+        int tuneSeeds = 1, Action<string>? report = null, CancellationToken cancellation = default)
+    {
+        ArgumentNullException.ThrowIfNull(gpus);
+        CheckArguments(catalogue, files, folder);
+        var call = new StudyCall(files, seeds, vary, folder, set, tune, measure, tuneSeeds, report) { Gpus = gpus };
+        return Task.Run(() => RunStudyAsync(catalogue, call, cancellation), cancellation);
+    }
+
+    private static void CheckArguments(Catalogue catalogue, string[] files, string folder)
     {
         ArgumentNullException.ThrowIfNull(catalogue);
         ArgumentNullException.ThrowIfNull(files);
         ArgumentException.ThrowIfNullOrWhiteSpace(folder);
         if (files.Length == 0)
             throw new ArgumentException("A study needs at least one experiment file.", nameof(files));
-        return Task.Run(RunStudyAsync, cancellation);
-
-        async Task<IReadOnlyList<StudyRow>> RunStudyAsync()
-        {
-            var request = new StudyRequest(
-                files, [.. set ?? []], FormatKeys(tune), FormatKeys(vary), RunCommand.SeedsOf($"{seeds}", nameof(seeds)),
-                measure is null ? null : Measure.Parse(measure))
-            {
-                TuningSeeds = RunCommand.SeedsOf($"{tuneSeeds}", nameof(tuneSeeds)),
-            };
-            if (server is not null && gpus is not null)
-                throw GpuPlaces.RejectServer();
-            using var graphWorkers = Python.PlugInWorkers.CreateForGraphs();
-            var withWorkers = catalogue with { GraphWorkers = graphWorkers };
-            using var places = gpus is null ? null : new GpuPlaces(gpus, withWorkers);
-            using var connection = server is null ? null : ServerOption.Connect(server, token);
-            using var messages = new CallbackWriter(report);
-            var command = new StudyCommand(new(TextWriter.Null, messages, IsInteractive: false), withWorkers)
-            {
-                Gpus = places,
-                IsQuiet = true,
-                Builds = connection is null || allowOtherCode ? null : BuildCheck.CreateStrict(connection),
-            };
-            var (study, forecast) = await command.PrepareAsync(request, Path.GetFullPath(folder), connection, cancellation);
-            var table = await command.RunAsync(study, forecast, cancellation);
-            foreach (var note in StudyNote.SelectLeading(table.RankedNotes))
-                report?.Invoke($"note: {note}");
-            return [.. table.Results.Select(result => CreateRow(result.Arm, result.Row))];
-        }
     }
 
-    /// <summary>Runs a study without a list of GPUs. Programs that were compiled before that parameter existed call this.</summary>
-    public static Task<IReadOnlyList<StudyRow>> StudyAsync(
-        this Catalogue catalogue, string[] files, int seeds, Dictionary<string, object[]>? vary, string folder, IReadOnlyList<string>? set,
-        Dictionary<string, object[]>? tune, string? measure, Uri? server, string? token, int tuneSeeds, bool allowOtherCode,
-        Action<string>? report, CancellationToken cancellation) =>
-        catalogue.StudyAsync(
-            files, seeds, vary, folder, set, tune, measure, server, token, tuneSeeds, allowOtherCode, report, gpus: null, cancellation);
+    private static async Task<IReadOnlyList<StudyRow>> RunStudyAsync(Catalogue catalogue, StudyCall call, CancellationToken cancellation)
+    {
+        var request = new StudyRequest(
+            call.Files, [.. call.Set ?? []], FormatKeys(call.Tune), FormatKeys(call.Vary), RunCommand.SeedsOf($"{call.Seeds}", "seeds"),
+            call.Measure is null ? null : Measure.Parse(call.Measure))
+        {
+            TuningSeeds = RunCommand.SeedsOf($"{call.TuneSeeds}", "tuneSeeds"),
+        };
+        using var graphWorkers = Python.PlugInWorkers.CreateForGraphs();
+        catalogue = catalogue with { GraphWorkers = graphWorkers };
+        using var gpus = call.Gpus is null ? null : new GpuPlaces(call.Gpus, catalogue);
+        using var connection = call.Server is null ? null : ServerOption.Connect(call.Server, call.Token);
+        using var messages = new CallbackWriter(call.Report);
+        var command = new StudyCommand(new(TextWriter.Null, messages, IsInteractive: false), catalogue)
+        {
+            IsQuiet = true,
+            Gpus = gpus,
+            Builds = connection is null || call.AllowsOtherCode ? null : BuildCheck.CreateStrict(connection),
+        };
+        var (study, forecast) = await command.PrepareAsync(request, Path.GetFullPath(call.Folder), connection, cancellation);
+        var table = await command.RunAsync(study, forecast, cancellation);
+        foreach (var note in StudyNote.SelectLeading(table.RankedNotes))
+            call.Report?.Invoke($"note: {note}");
+        return [.. table.Results.Select(result => CreateRow(result.Arm, result.Row))];
+    }
 
     private static StudyRow CreateRow(Arm arm, ArmRow row)
     {
@@ -116,4 +133,17 @@ public static class StudyExtensions
         IEnumerable items => $"[{string.Join(", ", items.Cast<object?>().Select(FormatValue))}]",
         _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
     };
+
+    private sealed record StudyCall(
+        string[] Files, int Seeds, Dictionary<string, object[]>? Vary, string Folder, IReadOnlyList<string>? Set,
+        Dictionary<string, object[]>? Tune, string? Measure, int TuneSeeds, Action<string>? Report)
+    {
+        public Uri? Server { get; init; }
+
+        public string? Token { get; init; }
+
+        public bool AllowsOtherCode { get; init; }
+
+        public IReadOnlyList<int>? Gpus { get; init; }
+    }
 }

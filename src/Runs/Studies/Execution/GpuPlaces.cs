@@ -32,10 +32,6 @@ internal sealed class GpuPlaces : IDisposable
         text.Split(',', StringSplitOptions.TrimEntries),
         entry => int.TryParse(entry, NumberStyles.None, CultureInfo.InvariantCulture, out var gpu) ? gpu : throw RejectList(text));
 
-    /// <summary>Returns the error for a study on a server.</summary>
-    public static InputException RejectServer() =>
-        new("--gpus: a server uses the GPUs of `serve --device`; remove the option, or run the study locally.");
-
     /// <summary>Checks that the places can train an arm. An arm on the CPU is accepted beside the others.</summary>
     /// <exception cref="InputException">They cannot.</exception>
     public static void CheckArm(Experiment experiment)
