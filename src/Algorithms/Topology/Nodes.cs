@@ -40,6 +40,9 @@ public sealed class Nodes
     /// <summary>Counts a node's samples in each class. Null without data, or if the samples have no classes.</summary>
     internal Func<int, IReadOnlyList<int>>? ClassCounts { get; init; }
 
+    /// <summary>The clients' names, which are empty if they have none. Null without data.</summary>
+    internal IReadOnlyList<string>? ClientNames { get; init; }
+
     /// <summary>Creates a fixed topology from undirected edges, with Metropolis weights.</summary>
     /// <param name="edges">Pairs of distinct nodes, 0-based. Duplicates are ignored.</param>
     /// <exception cref="InputException">An edge has an invalid node or is a self-loop, or the graph is not connected.</exception>

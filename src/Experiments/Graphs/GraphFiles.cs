@@ -12,14 +12,14 @@ internal static class GraphFiles
     public static Kind<MixingSchedule, Nodes> Edges { get; } = new(
         "edges",
         "A graph read from an edge list, a GML file or a GraphML file.",
-        [Option.File("path", "The graph file.", FileFormat.Edges), _directed],
-        (o, nodes) => Naming(o.Text("path"), path => ReadGraphs(path, nodes, isSequence: false, o["directed"] is true)));
+        [Option.File("path", "The graph file.", FileFormat.Edges), _directed, NodeMatching.Option],
+        (o, nodes) => Naming(o.Text("path"), path => ReadGraphs(path, nodes, isSequence: false, o)));
 
     public static Kind<MixingSchedule, Nodes> Sequence { get; } = new(
         "sequence",
         "A cycle of graphs read from an edge list, one for each gossip step.",
-        [Option.File("path", "The edge list file, with lines `graph,a,b`.", FileFormat.GraphSequence), _directed],
-        (o, nodes) => Naming(o.Text("path"), path => ReadGraphs(path, nodes, isSequence: true, o["directed"] is true)));
+        [Option.File("path", "The edge list file, with lines `graph,a,b`.", FileFormat.GraphSequence), _directed, NodeMatching.Option],
+        (o, nodes) => Naming(o.Text("path"), path => ReadGraphs(path, nodes, isSequence: true, o)));
 
     public static Kind<MixingSchedule, Nodes> Matrix { get; } = new(
         "matrix",
@@ -77,12 +77,15 @@ internal static class GraphFiles
                 + $"it must be ({nodes}, {nodes}), or (P, {nodes}, {nodes}) for a cycle of P matrices.");
     }
 
-    private static MixingSchedule ReadGraphs(string path, Nodes nodes, bool isSequence, bool isDirected)
+    private static MixingSchedule ReadGraphs(string path, Nodes nodes, bool isSequence, OptionValues options)
     {
-        var plain = PlainEdgeList.Read(path, nodes, isSequence);
+        var isDirected = options["directed"] is true;
+        var names = options[NodeMatching.Option.Name] is NodeMatching.ByNames ? nodes.ClientNames : null;
+        var plain = names is null ? PlainEdgeList.Read(path, nodes, isSequence) : null;
         if (plain is not null && plain.TrueForAll(edge => edge.Source != edge.Target))
             return CreateSchedule(path, plain, nodes, isSequence, isDirected);
-        var numbering = new NodeNumbering(GraphFormats.Read(path, isSequence));
+        var graph = GraphFormats.Read(path, isSequence);
+        var numbering = names is null ? new NodeNumbering(graph) : NodeNumbering.MatchNames(graph, names, nodes.Count);
         var schedule = CreateSchedule(path, numbering.NumberEdges(nodes.Count, isDirected), nodes, isSequence, isDirected);
         schedule.Conversions = [numbering.Describe()];
         schedule.HadPlainLoops = plain is not null;

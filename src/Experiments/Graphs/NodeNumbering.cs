@@ -1,11 +1,21 @@
 namespace Starling.Experiments.Graphs;
 
 /// <summary>Assigns the nodes of a graph file to clients.</summary>
-internal sealed class NodeNumbering(ParsedGraph graph)
+/// <param name="order">The node IDs in the order of the clients, or null to assign them by position.</param>
+internal sealed class NodeNumbering(ParsedGraph graph, string[]? order = null)
 {
     private const int MaxListed = 5;
 
-    private readonly string[] _ids = graph.ListNodes();
+    private readonly string[] _ids = order ?? graph.ListNodes();
+
+    /// <summary>Assigns each node to the client of its name.</summary>
+    /// <exception cref="InputException">A name has no partner.</exception>
+    public static NodeNumbering MatchNames(ParsedGraph graph, IReadOnlyList<string> clients, int clientCount)
+    {
+        var ids = graph.ListNodes();
+        var labels = Array.ConvertAll(ids, id => graph.Labels.GetValueOrDefault(id, id));
+        return new(graph, Array.ConvertAll(NodeMatching.MatchNames(graph.Path, labels, clients, clientCount), position => ids[position]));
+    }
 
     /// <summary>Returns the edges between client numbers, without self-loops.</summary>
     /// <param name="isDirected">Whether the experiment takes each edge as one-way.</param>

@@ -27,6 +27,7 @@ internal sealed record ClientStage(Population Population, IParticipation Partici
         {
             ClassCounts = data.Train.Classes > 0 ? (data.BeforeDrift ?? data).ClassCounts : null,
             Samples = data.Partition.Count,
+            Names = data.ClientNames ?? [],
             NeedsProbabilities = experiment.Algorithm.Options["weighting"] is "inverse_probability",
         };
 }

@@ -13,6 +13,7 @@ internal static class GraphSetup
         {
             Rules = experiment.Rules,
             ClassCounts = population.ClassCounts,
+            ClientNames = population.Names,
         };
         var topology = experiment.Catalogue.Topologies.Named(kind);
         var mixing = topology.Create(options, nodes);
