@@ -9,6 +9,9 @@ internal sealed class NodeClock(RunSetup setup, TimeSetup time) : RoundExtension
     /// <exception cref="StarlingException">No node will be available again.</exception>
     public int[] NextParticipants() => setup.SelectClients(_clock.Rounds + 1, _clock.Now);
 
+    /// <summary>Returns a node's time after the last round, in nanoseconds.</summary>
+    public long ReadTime(int node) => _clock[node];
+
     public override RoundOutcome CompleteRound(int round, RoundOutcome outcome)
     {
         var lengths = outcome.Participants.Zip(outcome.Lengths ?? []).ToDictionary();

@@ -18,6 +18,12 @@ internal static class ClientsCsv
         if (setup.IsGossip && run.RealTimes is { } real)
             assigned = assigned.Append(new("compute_seconds", client => real.SumCompute(client) / NanosecondsPerSecond));
         List<ClientColumn> more = [.. assigned, .. AddNames(setup, added)];
+        if (NodeTimes.Collect(run) is var (compute, clock))
+        {
+            more.Add(new("compute_seconds", node => compute[node] / NanosecondsPerSecond));
+            more.Add(new("idle_seconds", node => (clock[node] - compute[node]) / NanosecondsPerSecond));
+        }
+
         if (run.Models.NodeAccuracies?.Values is { } accuracies)
             more.Add(new("node_accuracy", node => accuracies[node]));
         using var file = new AtomicFile(path);
@@ -42,7 +48,7 @@ internal static class ClientsCsv
     /// <summary>Appends the names, which may contain commas. The server knows those of external clients.</summary>
     public static IEnumerable<ClientColumn> AddNames(RunSetup setup, IReadOnlyList<ClientColumn> added)
     {
-        var nodes = setup.Mixing?.NodeNames ?? setup.Problem.Graph?.NodeNames;
+        var nodes = setup.NodeNames;
         if ((setup.Data.ClientNames ?? nodes) is not { } names)
             return added;
         var sites = added.FirstOrDefault(column => column.Name == "name");
