@@ -7,6 +7,7 @@ import shlex
 import struct
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import numpy as np
@@ -161,3 +162,40 @@ def test_unsupported_experiments_and_wrong_tensors_end_the_client(federation, mo
             work.parameters["w0"] += np.inf
     with pytest.raises(ConnectionError, match="does not belong to client 1"):
         next(rounds(federation.address, 1, 10, Path("token-0").read_text()))
+
+
+def test_sites_report_weighted_means_that_choose_the_best_model(federation, monkeypatch, capsys):
+    monkeypatch.syspath_prepend(str(CLIENTS / "loop"))
+    monkeypatch.syspath_prepend(str(CLIENTS / "python"))
+    from starling_loop import rounds
+
+    # The global w is the number of rounds.
+    def join(name, site, evaluate):
+        for work in rounds(federation.address, site, 10, Path(f"token-{site}").read_text(), name, evaluate=evaluate, test_samples=10 + 20 * site):
+            work.parameters["w"] += 1
+
+    def run(*evaluations):
+        name = federation.call("submit", "loop.yaml", "--set=rounds=3", "--set=output.best=test_loss").split()[-1]
+        with ThreadPoolExecutor() as threads:
+            list(threads.map(join, [name] * 2, [0, 1], evaluations))
+        return starling.load(federation.call("fetch", name).split()[-1])
+
+    def evaluate_first(parameters):
+        return {"loss": abs(parameters["w"][0] - 2), "accuracy": 0.2}
+
+    def evaluate_wrongly(parameters):
+        return [{"accuracy": 93.0}, {"loss": float("nan")}, {"loss": 5.0, "accuracy": 1}][int(parameters["w"][0]) - 1]
+
+    save_model({"w": torch.zeros(2)})
+    both = run(evaluate_first, lambda parameters: {"loss": 4, "accuracy": 0.6})
+    assert both["test_loss"].tolist() == [3.25, 3, 3.25] and both["test_accuracy"] == pytest.approx([0.5] * 3)
+    assert both.manifest["best"] == {"column": "test_loss", "round": 2, "value": 3} and both.best_parameters["w"].tolist() == [2, 2]
+
+    one = run(evaluate_wrongly, None)
+    assert np.array_equal(one["test_loss"], [np.nan, np.nan, 5], equal_nan=True)
+    errors = capsys.readouterr().err
+    assert "returned accuracy = 93.0" in errors and "returned loss = nan" in errors and "Dropped" not in errors
+
+    none = run(None, None)
+    assert both.hash == one.hash == none.hash and "best" not in none.manifest
+    assert any("no evaluated round has a value of test_loss" in finding["text"] for finding in none.findings)

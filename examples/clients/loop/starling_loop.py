@@ -10,7 +10,7 @@ import sys
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Iterator
+from typing import Any, Callable, Iterator
 from urllib.parse import urlsplit
 
 import federation_pb2 as wire
@@ -32,15 +32,21 @@ class Round:
     config: dict[str, Any]
 
 
-def rounds(server: str, client: int, samples: int, token: str = "", experiment: str = "", retry_seconds: float = 300) -> Iterator[Round]:
+def rounds(
+    server: str, client: int, samples: int, token: str = "", experiment: str = "", retry_seconds: float = 300,
+    evaluate: Callable[[dict[str, Any]], dict[str, float]] | None = None, test_samples: int = 0,
+) -> Iterator[Round]:
     """
     Yield each round of an experiment, by default the only one that is waiting. `samples` is the size of the site's training set.
+    `evaluate` gets the global parameters after each evaluated round, and returns the mean of each metric over `test_samples` samples.
 
     Raises ValueError for an unsupported experiment or wrong tensors, ConnectionError if the server rejects the client or stays away
     for `retry_seconds`, and RuntimeError if the experiment does not complete.
     """
+    if evaluate and test_samples < 1:
+        raise ValueError("evaluate needs test_samples, the size of the site's test set")
     hello = wire.Hello(protocol=1, client=client, experiment=experiment, wants_tensors=True, wants_final_model=True)
-    site = _Site(hello, samples)
+    site = _Site(hello, samples, evaluate, test_samples)
     headers = [("authorization", f"Bearer {token.strip()}")] if token else []
     reported = None
     while not site.is_finished:
@@ -92,12 +98,15 @@ def _generate_requests(hello: Any, outbox: queue.Queue[Any]) -> Iterator[Any]:
 class _Site:
     """The state that outlives a connection."""
 
-    def __init__(self, hello: Any, samples: int) -> None:
+    def __init__(self, hello: Any, samples: int, evaluate: Any, test_samples: int) -> None:
         self.hello = hello
         self.samples = samples
+        self.evaluate = evaluate
+        self.test_samples = test_samples
         self.outbox: queue.Queue[Any] = queue.Queue()
         self.last_contact = time.monotonic()
         self.is_finished = False
+        self.order: Any = None
         self.trained: tuple[int, bytes] | None = None
 
     def handle_message(self, message: Any) -> Iterator[Round]:
@@ -112,13 +121,16 @@ class _Site:
         elif kind == "chunk" and self.add_chunk(message.chunk):
             if self.order is None:
                 self.save_model()
+            elif self.order.kind == wire.Order.KIND_EVALUATE:
+                self.send_evaluation()
             else:
                 yield from self.answer_order()
         elif kind == "want" and self.trained and message.want.sha256 == self.upload.sha256:
             for offset in range(message.want.offset, len(self.update), CHUNK_BYTES):
                 self.send(chunk=wire.Chunk(sha256=self.upload.sha256, offset=offset, data=self.update[offset:offset + CHUNK_BYTES]))
         elif kind == "excluded":
-            print(f"Dropped from a round: {message.excluded.reason}", file=sys.stderr)
+            is_evaluation = self.order is not None and self.order.kind == wire.Order.KIND_EVALUATE
+            print(f"{'The evaluation was rejected' if is_evaluation else 'Dropped from a round'}: {message.excluded.reason}", file=sys.stderr)
         elif kind == "finished":
             if message.finished.state != "complete":
                 raise RuntimeError(f"The experiment ended as {message.finished.state}. {message.finished.reason}")
@@ -136,7 +148,8 @@ class _Site:
             raise ValueError(f"{welcome.experiment}: this client supports only fedavg, without compression or local.privacy; use starling.join")
         if not self.shapes:
             raise ValueError("The server does not name the model's tensors; update it")
-        self.send(ready=wire.Ready(samples=self.samples, kernel_signature="own training loop"))
+        evaluates = self.evaluate is not None and welcome.supports_evaluation
+        self.send(ready=wire.Ready(samples=self.samples, evaluates=evaluates, kernel_signature="own training loop"))
 
     def begin_download(self, blob: Any, order: Any) -> None:
         self.download = blob
@@ -171,6 +184,17 @@ class _Site:
             self.send(reply=wire.Reply(order=self.order.number, message=self.upload))
         else:
             self.send(failure=wire.Failure(order=self.order.number, reason="A parameter is not finite.", diverged=True))
+
+    def send_evaluation(self) -> None:
+        values = {name: float(value) for name, value in self.evaluate(self.split_vector(np.frombuffer(self.received, "<f4").copy())).items()}
+        for name, value in values.items():
+            if not math.isfinite(value) or (name == "accuracy" and not 0 <= value <= 1):
+                reason = f"evaluate returned {name} = {value}; a metric must be finite, and accuracy a fraction from 0 to 1."
+                print(f"Round {self.order.round} has no metrics of this site: {reason}", file=sys.stderr)
+                self.send(failure=wire.Failure(order=self.order.number, reason=reason))
+                return
+        metrics = [wire.SiteMetric(name=name, value=value) for name, value in values.items()]
+        self.send(reply=wire.Reply(order=self.order.number, evaluation=wire.SiteEvaluation(samples=self.test_samples, metrics=metrics)))
 
     def split_vector(self, vector: Any) -> dict[str, Any]:
         ends = np.cumsum([math.prod(shape) for shape in self.shapes.values()])
