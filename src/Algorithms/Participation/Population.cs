@@ -25,6 +25,9 @@ public sealed record Population(int Clients, int Rounds, RandomKey Key)
     /// <summary>Returns the number of training samples n_i of a simulated client. The default is 1 for all.</summary>
     internal Func<int, int> Samples { get; init; } = _ => 1;
 
+    /// <summary>The names of the simulated clients. The default is none.</summary>
+    internal IReadOnlyList<string> Names { get; init; } = [];
+
     /// <summary>The graph from the <c>topology</c> section if the participation kind uses it; otherwise null.</summary>
     internal Graph? Graph { get; init; }
 }

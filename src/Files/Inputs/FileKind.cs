@@ -18,6 +18,7 @@ internal static class FileKind
     private const string Empty = "an empty file";
     private const string Text = "a text file";
     private const string Pickle = "a Python pickle";
+    private const string LegacyCheckpoint = "a Python pickle of PyTorch before 1.6";
     private const string SafeTensors = "a safetensors file";
     private const int HeaderLength = 512;
 
@@ -41,6 +42,7 @@ internal static class FileKind
         ([.. "ARROW1"u8], "an Arrow file"),
         ([0x89, .. "PNG"u8], "a PNG image"),
         ([0xff, 0xd8, 0xff], "a JPEG image"),
+        ([0x80, 0x02, 0x8a, 0x0a, 0x6c, 0xfc, 0x9c, 0x46, 0xf9, 0x20, 0x6a, 0xa8, 0x50, 0x19], LegacyCheckpoint),
         ([0x80, 0x02], Pickle), ([0x80, 0x03], Pickle), ([0x80, 0x04], Pickle), ([0x80, 0x05], Pickle),
     ];
 
@@ -72,6 +74,9 @@ internal static class FileKind
 
     /// <summary>Whether a file begins as zip archives do.</summary>
     public static bool IsZip(Stream file) => Detect(file) == Zip;
+
+    /// <summary>Whether a file begins with the pickled magic number that <c>torch.save</c> wrote before PyTorch 1.6.</summary>
+    public static bool IsLegacyCheckpoint(Stream file) => Detect(file) == LegacyCheckpoint;
 
     /// <summary>Whether a file begins as safetensors files do.</summary>
     public static bool IsSafeTensors(Stream file) => Detect(file) == SafeTensors;

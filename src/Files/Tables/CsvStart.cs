@@ -95,7 +95,8 @@ internal sealed partial record CsvStart(int Line, char Separator, string[] Colum
 
     private string Unnamed(int column) =>
         $"column {column + 1} {(Columns[column].Length == 0 ? "has no name" : $"is called '{Columns[column]}'")} but contains values, so "
-        + "it is probably an index; remove it (pandas: to_csv(path, index=False); R: row.names=FALSE), or give it a name to use it";
+        + "it is probably an index; remove it (pandas: to_csv(path, index=False); R: row.names=FALSE), "
+        + (Ignored is null ? "" : $"set data.ignore_columns: [\"{Columns[column]}\"], ") + "or give it a name to use it";
 
     // What pandas and R write before the first column, and what pandas makes of it when it reads it back.
     public static bool IsUnnamed(string name) => name.Length == 0 || UnnamedColumn().IsMatch(name);

@@ -35,9 +35,16 @@ internal sealed class StateDictReader
         (_path, _archive, _fileLength, _isRaw) = (path, archive, fileLength, isRaw);
 
     /// <summary>Whether a file is an archive as PyTorch writes them.</summary>
-    /// <exception cref="InputException">It is missing, unreadable or a damaged archive.</exception>
+    /// <exception cref="InputException">It is missing, unreadable, a damaged archive, or in PyTorch's earlier format.</exception>
     public static bool IsOne(string path) => InputFile.Read(path, stream =>
     {
+        if (FileKind.IsLegacyCheckpoint(stream))
+        {
+            throw new InputException(
+                $"{path}: this checkpoint has the format of PyTorch before 1.6; load it with torch.load, and save it again with "
+                + "torch.save.");
+        }
+
         if (!FileKind.IsZip(stream))
             return false;
         using var archive = new ZipArchive(stream);

@@ -16,7 +16,14 @@ internal static class PathologicalPartition
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         Name,
         "Non-IID label skew: each client has the same small number of classes.",
-        [Option.Count("classes_per_client", 2, "Number of classes per client, k."), Shares.Sigma],
+        [
+            Option.Count("classes_per_client", 2, "Number of classes per client, k."),
+            Shares.Sigma with
+            {
+                Summary = "Quantity skew: each class is split among its clients in log-normal shares with this σ. The log sizes of the "
+                    + "clients vary less than σ, and a client's classes become unequal too. With 0, the shares are equal.",
+            },
+        ],
         (o, pool) => pool.Deal(Owners(pool, o.Integer("classes_per_client"), o.NumberOrNull("sigma") ?? 0)))
     { Traits = [Trait.ClassLabels.Needed.WithRemedy("use a kind that ignores labels, such as iid")] };
 

@@ -38,6 +38,18 @@ internal static class SamplingSetup
     /// <summary>Whether <c>local.drop_last</c> is set, and a client has less than one batch.</summary>
     public static bool LacksFullBatch(LocalOptions local, int samples) => local.DropLast && samples > 0 && samples < local.BatchSize;
 
+    /// <summary>Returns how to give a small client some number of samples, with only the keys that the partition has.</summary>
+    public static string AdviseMoreSamples(Experiment experiment, int samples)
+    {
+        var partition = experiment.Data.Partition;
+        var options = partition is null ? [] : experiment.Catalogue.Partitions.Named(partition.Kind).Options;
+        if (options.Any(option => option.Name == "min_samples"))
+            return $"set data.partition.min_samples: {samples}";
+        if (partition?.Options["sigma"] is > 0.0 && partition.Kind != FeatureNoisePartition.Kind.Name)
+            return "lower data.partition.sigma";
+        return "give that client more samples";
+    }
+
     private static void CheckSettings(Experiment experiment, bool hasWeights)
     {
         var local = experiment.Local;
@@ -69,7 +81,7 @@ internal static class SamplingSetup
         {
             throw new InputException(
                 $"local.drop_last: client {client} has only {rows.Length} samples, so it would get no batch; lower local.batch_size, "
-                + $"{(hasLoader ? "" : "use local.steps, ")}or give it more samples, as data.partition.min_samples does.");
+                + $"{(hasLoader ? "" : "use local.steps, ")}or {AdviseMoreSamples(experiment, experiment.Local.BatchSize!.Value)}.");
         }
 
         if (samples.References?.GetWeights(rows)?.Sum() is 0 or double.PositiveInfinity)

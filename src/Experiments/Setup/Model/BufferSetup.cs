@@ -55,7 +55,7 @@ internal static class BufferSetup
         var chunks = AlgorithmFacts.EntryOf(experiment).NeedsSharedData ? Math.Max(count, experiment.Data.ExternalClients) : 0;
         foreach (var (client, samples) in Enumerable.Range(0, count).Select(describe).Where(client => client.Samples > 0))
         {
-            var fault = samples == 1 ? $"data: {client} has one training sample, {reason}; set data.partition.min_samples: 2"
+            var fault = samples == 1 ? $"data: {client} has one training sample, {reason}; {SamplingSetup.AdviseMoreSamples(experiment, 2)}"
                 : pacing?.Count(0, samples) == 1 ? $"local.curriculum: {client} starts with one sample, {reason}; raise pacing.b"
                 : samples < 2 * chunks ? $"data: {samples} samples in {chunks} chunks leave one in a chunk, {reason}; use fewer clients"
                 : null;
