@@ -107,36 +107,44 @@ class Run:
         """The entries of the trained model's state dict as NumPy arrays, keyed by their PyTorch names. Parameters are float32."""
         return tensors.read_arrays(self.path / "model.safetensors")
 
-    def state_dict(self) -> Dict[str, Tensor]:
+    @property
+    def best_parameters(self) -> Dict[str, npt.NDArray[Any]]:
+        """Like `parameters`, for the round that `output.best` has selected. Raises ValueError if the run has no such model."""
+        return tensors.read_arrays(self._locate_model(best=True))
+
+    def state_dict(self, *, best: bool = False) -> Dict[str, Tensor]:
         """
         Return the trained model as tensors for `load_state_dict`, including buffers and every name of a tied weight. For a task, this
-        creates the model, to add its frozen tensors.
+        creates the model, to add its frozen tensors. With `best`, it is the model that `output.best` has selected, and not the last one.
         """
-        file = self.path / "model.safetensors"
-        return dict(self.model().state_dict()) if json.loads(tensors.metadata(file).get("python_model", "{}")).get("task") else tensors.read(file)
+        file = self._locate_model(best)
+        is_task = json.loads(tensors.metadata(file).get("python_model", "{}")).get("task")
+        return dict(self.model(best=best).state_dict()) if is_task else tensors.read(file)
 
-    def model(self, kind: Optional[Callable[..., Any]] = None) -> nn.Module:
+    def model(self, kind: Optional[Callable[..., Any]] = None, *, best: bool = False) -> nn.Module:
         """
         Return the trained module of a Python model or task, in evaluation mode. Its inputs must already be encoded and normalised as in the
         run. `predict` does that for you.
 
         `kind` is the class or function that `model.kind` names. By default, it is the one that was passed to `run`, or else it is imported
         from the copy of the plug-in in the run directory, which executes that file. Raises ValueError if the run has no Python model, or
-        if a task's frozen tensors are not those of the run.
+        if a task's frozen tensors are not those of the run. `best` is as in `state_dict`.
         """
-        if "python_model" not in tensors.metadata(self.path / "model.safetensors"):
+        file = self._locate_model(best)
+        if "python_model" not in tensors.metadata(file):
             raise ValueError(f"{self.path} does not describe a Python model; load run.state_dict() into your module, or use run.parameters")
         from ._launcher import trained
 
-        return trained.load(self.path, (self.manifest.get("program") or {}).get("name"), kind, self._definitions)
+        return trained.load(file, (self.manifest.get("program") or {}).get("name"), kind, self._definitions)
 
-    def predict(self, data: AnyPath, *, plug_in: Optional[AnyPath] = None) -> Dict[str, npt.NDArray[Any]]:
+    def predict(self, data: AnyPath, *, plug_in: Optional[AnyPath] = None, best: bool = False) -> Dict[str, npt.NDArray[Any]]:
         """
         Apply the trained model to new samples, which are first prepared as the training data was. Notes are shown on standard error.
 
         Args:
             data: A CSV, Parquet or NPZ file, an image, or a directory or zip archive of images.
             plug_in: The file that defines a module that ran in Python. By default, the copy in the run directory is executed.
+            best: Apply the model that `output.best` has selected, and not the last one.
 
         Returns:
             The columns of `starling predict`, ready for `pandas.DataFrame`: `file` for images, and then `label` and each
@@ -147,14 +155,20 @@ class Run:
         """
         if not isinstance(data, (str, os.PathLike)):
             raise TypeError(f"data: expected a path, not a {type(data).__name__}; save the samples with DataFrame.to_csv or numpy.savez")
+        file = self._locate_model(best)
         program = []
         if plug_in is not None:
             program = [os.fspath(plug_in)]
-        elif "python_model" in tensors.metadata(self.path / "model.safetensors") and self.config["model"].get("cpu_backend") != "native":
+        elif "python_model" in tensors.metadata(file) and self.config["model"].get("cpu_backend") != "native":
             program = _find_stored_plug_in(self.path)
         lines: List[str] = []
-        command.call(["predict", *program, os.path.abspath(self.path), os.path.abspath(data)], lines.append)
+        command.call(["predict", *program, os.path.abspath(file), os.path.abspath(data)], lines.append)
         return predictions.parse_lines(lines)
+
+    def _locate_model(self, best: bool) -> Path:
+        if best and "best" not in self.manifest:
+            raise ValueError(f"{self.path} has no best model; it needs a finished run with a key such as output.best: test_accuracy")
+        return self.path / ("best.safetensors" if best else "model.safetensors")
 
 
 def load(path: AnyPath) -> Run:

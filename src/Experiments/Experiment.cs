@@ -189,7 +189,14 @@ public sealed record FederationSection(int MinClients, double RoundDeadlineSecon
 /// <param name="Tensorboard">Whether metrics are also written as a TensorBoard event file.</param>
 /// <param name="Mlflow">Whether the run is also written to the MLflow file store <c>mlruns</c> in <paramref name="Directory"/>.</param>
 /// <param name="CheckpointSeconds">Minimum time between checkpoints, in seconds. With 2, large states are saved less often.</param>
-public sealed record OutputSection(string Directory, bool Trajectory, bool State, bool Tensorboard, bool Mlflow, double CheckpointSeconds);
+public sealed record OutputSection(string Directory, bool Trajectory, bool State, bool Tensorboard, bool Mlflow, double CheckpointSeconds)
+{
+    /// <summary>
+    /// The column of metrics.csv whose best evaluated round is saved in best.safetensors, as <c>--measure</c> takes it. The default, null,
+    /// saves only the last model.
+    /// </summary>
+    public string? Best { get; init; }
+}
 
 /// <summary>The <c>compression</c> section: one compressor for each direction.</summary>
 /// <param name="Up">From clients to the server, or between nodes.</param>

@@ -5,6 +5,7 @@ public sealed class Run
 {
     private readonly RunFolder _folder;
     private readonly Lazy<IReadOnlyList<SafeTensor>> _model;
+    private readonly Lazy<IReadOnlyList<SafeTensor>?> _bestModel;
     private readonly Lazy<IReadOnlyList<RunClient>> _clients;
 
     /// <summary>Opens a run.</summary>
@@ -16,6 +17,7 @@ public sealed class Run
         Manifest = Manifest.ReadComplete(_folder);
         Rounds = MetricsCsv.Read(_folder.Metrics);
         _model = new(() => PlugInModule.ReadWithoutOthers(_folder.In("model.safetensors")));
+        _bestModel = new(() => Manifest.Best is null ? null : PlugInModule.ReadWithoutOthers(_folder.BestModel));
         _clients = new(() => RunClient.Read(_folder.In("clients.csv")));
     }
 
@@ -30,6 +32,9 @@ public sealed class Run
 
     /// <summary>The trained parameters as named tensors, without buffers. For a decentralised run, the average of the nodes.</summary>
     public IReadOnlyList<SafeTensor> Model => _model.Value;
+
+    /// <summary>Like <see cref="Model"/>, for the round that <c>output.best</c> has selected. Null if there is none.</summary>
+    public IReadOnlyList<SafeTensor>? BestModel => _bestModel.Value;
 
     /// <summary>SHA-256 of the final parameters. The same experiment with the same kernel signature gives the same hash.</summary>
     public string FinalHash => Manifest.Hashes.Final!;

@@ -126,11 +126,19 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     /// <param name="experiment">The experiment.</param>
     /// <param name="target">The compute device; null uses the experiment's <c>device</c> key.</param>
     /// <exception cref="InputException">The experiment is invalid, or needs a server.</exception>
-    public static RunSetup Load(Experiment experiment, ComputeTarget? target = null) => experiment.Data.ExternalClients == 0
-        ? ExperimentSetup.Load(TestBedSetup.ToSimulation(experiment), target)
-        : throw new InputException(
-            $"data.external_clients: {experiment.Data.ExternalClients} external clients need a server; "
-            + "start `starling serve` and submit the file with `starling submit FILE`.");
+    public static RunSetup Load(Experiment experiment, ComputeTarget? target = null)
+    {
+        if (experiment.Data.ExternalClients > 0)
+        {
+            throw new InputException(
+                $"data.external_clients: {experiment.Data.ExternalClients} external clients need a server; "
+                + "start `starling serve` and submit the file with `starling submit FILE`.");
+        }
+
+        var setup = ExperimentSetup.Load(TestBedSetup.ToSimulation(experiment), target);
+        BestColumn.Check(setup);
+        return setup;
+    }
 
     private RunFolder CreateFolder(RunSetup setup, string output, RunFolder? shorter)
     {
@@ -185,6 +193,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             loop.Run(ledger, Finished, cancellation);
             MemoryBudget.ReleaseUnused(setup.Architecture.Layout.Dim);
             ledger.Pack();
+            files.WriteBestModel(ledger.SelectBestModel(loop.Rounds));
             return files.Complete(ledger.SoFar(loop.Rounds));
         }
         catch (OperationCanceledException)
@@ -194,7 +203,9 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         }
         catch (DivergedException failure)
         {
-            new RunFiles(folder, setup) { Findings = [RunFinding.ForDivergence(failure.Message)] }.Stopped("diverged", ledger.Records);
+            var diverged = new RunFiles(folder, setup) { Findings = [RunFinding.ForDivergence(failure.Message)] };
+            diverged.WriteBestModel(ledger.SelectBestModel(loop.Rounds, hasDiverged: true));
+            diverged.Stopped("diverged", ledger.Records);
             throw;
         }
         catch (Exception) when (!loop.IsOver(ledger))

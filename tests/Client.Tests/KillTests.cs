@@ -147,7 +147,7 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
         {{(algorithm.Contains("local:", StringComparison.Ordinal) ? "" : "local: { steps: 15, batch_size: 32, learning_rate: 0.05, momentum: 0.5 }")}}
         {{algorithm}}
         evaluation: { every: 3, metrics: [f1], per_client: true }
-        output: { trajectory: true, tensorboard: true, mlflow: true, checkpoint_seconds: 0.03 }
+        output: { trajectory: true, best: test_accuracy, tensorboard: true, mlflow: true, checkpoint_seconds: 0.03 }
         """;
 
     private string Killed => Directory.GetDirectories(Path.Combine(In("killed"), "killed")).Single();
@@ -158,7 +158,8 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
 
         Assert.InRange(_roundsDone, 0, Rounds);
         Assert.Equal(States(whole), States(directory));
-        foreach (var name in (string[])["model.npz", "model.safetensors", "trajectory.npz", "evaluation.npz", "participation.npz", "clients.csv"])
+        Assert.Equal(new Run(whole).Manifest.Best, new Run(directory).Manifest.Best);
+        foreach (var name in (string[])["model.npz", "model.safetensors", "best.safetensors", "trajectory.npz", "evaluation.npz", "participation.npz", "clients.csv"])
             Assert.Equal(File.ReadAllBytes(Path.Combine(whole, name)), File.ReadAllBytes(Path.Combine(directory, name)));
         Assert.Empty(Directory.GetFiles(directory, "*.tmp", SearchOption.AllDirectories));
         ExportReader.Check(directory, Rounds);

@@ -17,9 +17,9 @@ from .._task.task_network import base_hash, create_task_module, untrained_hashes
 from ..task import Task
 
 
-def load(directory: Path, program: Optional[str], kind: Any, known: Mapping[str, Any]) -> nn.Module:
+def load(file: Path, program: Optional[str], kind: Any, known: Mapping[str, Any]) -> nn.Module:
     """Return the module in evaluation mode. If `kind` is None, its class is one of the `known`, or that in the run's plug-in."""
-    file = directory / "model.safetensors"
+    directory = file.parent
     if kind is None and program is None:
         raise ValueError(f"{directory} has no copy of its plug-in; pass the model's class, as in run.model(Net)")
     model, state = json.loads(tensors.metadata(file)["python_model"]), tensors.read(file)

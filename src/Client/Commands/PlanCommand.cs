@@ -74,6 +74,7 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
             throw new InputException($"--duration: {file.Path} has external clients, which cannot be timed here; remove the option.");
         var clock = Stopwatch.StartNew();
         var setup = file.Naming(() => ExperimentSetup.Load(file.Experiment));
+        Runs.Best.BestColumn.Check(setup);
         var loading = clock.Elapsed;
         if (setup.Mixing is { } mixing)
             TopologyReport.Of(mixing, cancellation);

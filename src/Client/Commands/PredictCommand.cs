@@ -9,7 +9,8 @@ internal sealed class PredictCommand(Terminal terminal, Catalogue catalogue)
 
     private readonly Argument<string> _model = new("model")
     {
-        Description = "A run directory, or the model.safetensors of a run or site. If its module ran in Python, name the plug-in first.",
+        Description = "A run directory, its best.safetensors, or the model.safetensors of a run or site. If its module ran in Python, "
+            + "name the plug-in first.",
     };
 
     private readonly Argument<string> _data = new("data")

@@ -57,6 +57,9 @@ internal sealed record RunEnd(string? Directory, string FinalHash, double WallSe
 
     /// <summary>The run's findings, the most serious first.</summary>
     public IReadOnlyList<RunFinding> Findings { get; init; } = [];
+
+    /// <summary>The round of best.safetensors. Null if there is none, or if the run directory is at a server.</summary>
+    public ManifestBest? Best { get; init; }
 }
 
 /// <summary>What is known when a run starts.</summary>

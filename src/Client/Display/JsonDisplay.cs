@@ -25,9 +25,10 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
         Observations = RunFinding.ListTexts(end.Findings),
         end.Findings,
         end.Privacy,
+        end.Best,
         Note = end.Remark,
         Extra = progress.ClientAccuracies.ToDictionary(one => one.Measure.Column, one => one.Value),
-    }, end.Privacy is null ? "privacy" : "", end.Remark is null ? "note" : "");
+    }, end.Privacy is null ? "privacy" : "", end.Best is null ? "best" : "", end.Remark is null ? "note" : "");
 
     /// <summary>Serialises an object with the entries of its <c>Extra</c> at the top level.</summary>
     public static JsonObject Flatten(object content)

@@ -23,6 +23,7 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
                 var end = new RunEnd(result.Directory, result.FinalHash, result.WallSeconds, result.Remark)
                 {
                     Findings = result.Findings,
+                    Best = result.Best,
                     Privacy = _setup!.GuaranteeAfter(_progress!.Round),
                 };
                 display.Ended(end, _progress);

@@ -26,6 +26,8 @@ internal static class Summary
         var remark = WriteFindings(terminal, end);
         if ((PrivacyRows.Guarantee(end.Privacy) ?? SeededNoise.Find(progress.Plan.Notes)) is { } guarantee)
             terminal.Out.WriteLine($"privacy:       {guarantee}");
+        if (end.Best is var (column, round, value))
+            terminal.Out.WriteLine($"best model:    round {round}, {column} {NumberFormat.Number(value)}, in {RunFolder.BestModelName}");
         if (end.Directory is { } directory)
             terminal.Out.WritePath("run directory: ", directory);
         terminal.Out.WriteValue("final hash:    ", end.FinalHash);

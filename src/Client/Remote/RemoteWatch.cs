@@ -62,6 +62,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
             {
                 Findings = manifest?.ListFindings() ?? _findings,
                 Privacy = manifest?.Privacy,
+                Best = manifest?.Best,
             };
             display.Ended(end, _progress!);
             return directory;

@@ -116,6 +116,8 @@ internal sealed class SavedModel
             path = Path.Combine(path, FileName);
         else if (Path.GetFileName(path) == "model.npz")
             path = Path.ChangeExtension(path, ".safetensors");
+        if (Path.GetFileName(path) == RunFolder.BestModelName && !File.Exists(path))
+            throw new InputException($"{path}: there is no such file; a run writes it only with a key such as output.best: test_accuracy.");
         return File.Exists(path) && SafeTensorsReader.IsOne(path) ? path : throw new InputException(
             $"{path}: there is no model here; give the directory of a complete run, or a site's {FileName}.");
     }
@@ -204,10 +206,11 @@ internal sealed class SavedModel
     private string DescribePythonCall()
     {
         var call = $"model.load_state_dict(safetensors.torch.load_file({YamlText.QuoteAlways(_path)}))";
-        if (File.Exists(Folder.In("model.pt")))
+        var isBest = _path == Folder.BestModel;
+        if (File.Exists(Folder.In("model.pt")) && !isBest)
             call = $"model = torch.jit.load({YamlText.QuoteAlways(Folder.In("model.pt"))})";
         else if (_manifest is not null && SafeTensorsReader.ReadMetadata(_path, "python_model") is not null)
-            call = $"model = starling.load({YamlText.QuoteAlways(Folder.Path)}).model()";
+            call = $"model = starling.load({YamlText.QuoteAlways(Folder.Path)}).model({(isBest ? "best=True" : "")})";
         return $"In Python, first prepare the inputs with {DescribePreparation()}. Then call:\n"
             + $"  {call}\n  outputs = model.eval()(inputs)";
     }

@@ -99,6 +99,10 @@ public sealed record Manifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManifestPrivacy? Privacy { get; init; }
 
+    /// <summary>The round of best.safetensors. Null without <c>output.best</c>, and while the run directory lacks that model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ManifestBest? Best { get; init; }
+
     /// <summary>The plug-in that the run used, or null if there was none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManifestProgram? Program { get; init; }

@@ -7,6 +7,8 @@ public sealed class RunFolder(string path)
     /// <summary>Stands for the directory in stored findings, because runs are moved and shared.</summary>
     internal const string Placeholder = "RUN_DIR";
 
+    internal const string BestModelName = "best.safetensors";
+
     /// <summary>Full path of the directory.</summary>
     public string Path { get; } = path;
 
@@ -21,6 +23,9 @@ public sealed class RunFolder(string path)
 
     /// <summary>Path of model.npz, which contains the final parameters.</summary>
     public string Model => In("model.npz");
+
+    /// <summary>Path of best.safetensors, the model of the round that <c>output.best</c> selects.</summary>
+    internal string BestModel => In(BestModelName);
 
     /// <summary>Path of views.json, the data that report.html and the dashboard show in addition to the curves.</summary>
     public string Views => In("views.json");

@@ -53,6 +53,13 @@ internal static class ExperimentSchema
         {
             IsLater = true,
         },
+        new(
+            "best", OptionKind.Text,
+            "Also save the model of the evaluated round with the best value in this column of metrics.csv, in best.safetensors. For a "
+                + "metric of your own, add its direction, as in test_dice:max.")
+        {
+            IsLater = true, DefaultText = "none",
+        },
         Option.Flag("tensorboard", false, "Also write the metrics as a TensorBoard event file.") with { IsLater = true },
         Option.Flag("mlflow", false, "Also write the run to the MLflow file store mlruns in the output directory.") with
         {

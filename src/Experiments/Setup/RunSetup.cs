@@ -74,6 +74,9 @@ public sealed record RunSetup
     /// <summary>The mixing matrices of a decentralised algorithm, or null if there is a server.</summary>
     public required MixingSchedule? Mixing { get; init; }
 
+    /// <summary>The name of each client's node in the graph's file. Null if there is no file, or if the names are the numbers.</summary>
+    internal IReadOnlyList<string>? NodeNames => Mixing?.NodeNames ?? Problem.Graph?.NodeNames;
+
     /// <summary>Whether the participants depend on what clients report during training.</summary>
     internal bool SelectsByReports => Participation is ILossParticipation or GuidedParticipation && Time is not { TakesAll: false };
 

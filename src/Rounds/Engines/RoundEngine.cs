@@ -27,6 +27,9 @@ internal abstract class RoundEngine
     /// <summary>The clients' activity in simulated time, or null if time is not simulated.</summary>
     public abstract ClientSchedule? Schedule { get; }
 
+    /// <summary>Returns a node's simulated time in nanoseconds. Null unless timed nodes run in synchronous rounds.</summary>
+    public virtual Func<int, long>? NodeClocks => null;
+
     /// <summary>The participants of each round so far if they depend on the course of training; otherwise null.</summary>
     public virtual IReadOnlyList<int[]>? Selected => null;
 

@@ -13,6 +13,8 @@ internal sealed class SynchronousEngine(RunSetup setup, Workers workers, IExecut
 
     public override ClientSchedule? Schedule => (_pattern.Clock as ServerClock)?.Schedule;
 
+    public override Func<int, long>? NodeClocks => _pattern.Clock is NodeClock clock ? clock.ReadTime : null;
+
     public override IReadOnlyList<int[]>? Selected => _selection?.Rounds;
 
     // In the order of their checkpoint blocks, so new ones go last.

@@ -25,8 +25,11 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers, IEvaluati
 
     /// <summary>Whether the models are evaluated after a round.</summary>
     /// <param name="round">Round, 1-based.</param>
-    public static bool IsDue(Experiment experiment, int round) =>
-        round >= experiment.Rounds || (experiment.Evaluation.Every is > 0 and var every && round % every == 0);
+    public static bool IsDue(Experiment experiment, int round) => round >= experiment.Rounds || IsScheduled(experiment, round);
+
+    /// <summary>Whether a round is evaluated even if it is not the last one.</summary>
+    public static bool IsScheduled(Experiment experiment, int round) =>
+        experiment.Evaluation.Every is > 0 and var every && round % every == 0;
 
     /// <summary>Counts the evaluations of a run that ends after this many rounds.</summary>
     public static double CountEvaluations(Experiment experiment, int rounds) =>

@@ -32,4 +32,7 @@ public sealed record RunResult(string Directory, RoundRecord? Last, string Final
 
     /// <summary>The <see cref="Observations"/> with their severities and topics.</summary>
     internal IReadOnlyList<RunFinding> Findings { get; init; } = [];
+
+    /// <inheritdoc cref="Manifest.Best"/>
+    internal ManifestBest? Best { get; init; }
 }

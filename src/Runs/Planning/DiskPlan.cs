@@ -15,7 +15,7 @@ public sealed record DiskPlan(long Models, long States, long Trajectory, long Ev
         var (rounds, model) = (setup.Experiment.Rounds, 4L * setup.Architecture.Layout.Dim);
         var models = setup.IsGossip ? setup.Clients : 1;
         return new(
-            model * (setup.IsGossip ? models + 2 : 2),
+            model * ((setup.IsGossip ? models + 2 : 2) + (setup.Experiment.Output.Best is null ? 0 : 2)),
             dry.ServerState + (dry.ClientState * setup.SimulatedClients),
             setup.Experiment.Output.Trajectory ? model * models * rounds : 0,
             EvaluationFile.BytesOf(setup));

@@ -41,10 +41,16 @@ public static class ModelFiles
         if (setup.Experiment.Evaluation.Personalised && rounds.NodeModels.Count == 0)
             WritePersonalModels(folder, setup.At(round), rounds, round);
 
+        WriteTensors(folder.In("model.safetensors"), setup, mean);
+        setup.Architecture.WriteModule?.Invoke(folder.In("model.pt"), mean);
+    }
+
+    /// <summary>Writes a model's parameters and changing buffers as a safetensors file, with the record of its inputs.</summary>
+    internal static void WriteTensors(string path, RunSetup setup, float[] values)
+    {
         (string, string)[] metadata = setup.Data.ClassNames is { } names ? [("classes", JsonSerializer.Serialize(names, Unescaped))] : [];
         metadata = [.. metadata, .. setup.Description?.ToMetadata() ?? []];
-        PlugInModule.Write(setup.Architecture, folder.In("model.safetensors"), mean, metadata);
-        setup.Architecture.WriteModule?.Invoke(folder.In("model.pt"), mean);
+        PlugInModule.Write(setup.Architecture, path, values, metadata);
     }
 
     /// <summary>SHA-256 of the final parameters as float32, little-endian, of all nodes in order; lower-case hexadecimal.</summary>

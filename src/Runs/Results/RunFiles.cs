@@ -12,6 +12,8 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
 
     // Of the first rounds, which stay as they are.
     private (int Rounds, Timeline? Timeline) _begin;
+    private ManifestBest? _best;
+    private RunFinding[] _bestFindings = [];
 
     /// <summary>What only the caller knows, such as a server's findings.</summary>
     internal IReadOnlyList<RunFinding> Findings { get; init; } = [];
@@ -91,7 +93,25 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         {
             Observations = manifest.Observations,
             Findings = manifest.ListFindings(),
+            Best = manifest.Best,
         };
+    }
+
+    /// <summary>
+    /// Writes best.safetensors if the experiment has <c>output.best</c>. Call it just before the last manifest, so that no manifest names
+    /// a round whose model the file lacks.
+    /// </summary>
+    /// <param name="model">Null if no round has a value.</param>
+    internal void WriteBestModel(BestModel? model)
+    {
+        if (setup.Experiment.Output.Best is null)
+            return;
+        if (model is null)
+            File.Delete(folder.BestModel);
+        else
+            ModelFiles.WriteTensors(folder.BestModel, setup, model.Values);
+        _best = model?.Record;
+        _bestFindings = [.. new BestColumn(setup).ListFindings(_best)];
     }
 
     /// <summary>Writes what the page shows of a run that goes on, and returns the observations.</summary>
@@ -169,6 +189,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         .. FindingsOfSetup,
         .. ListWorkerFindings(),
         .. observed,
+        .. _bestFindings,
     ]);
 
     /// <summary>Repeats the last round's evaluation of the nodes if another process has made it, as before a resume.</summary>
@@ -228,6 +249,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Program = inputs.Program,
         Inputs = inputs.Inputs,
         Privacy = setup.GuaranteeAfter(records.Count),
+        Best = _best,
         Rounds = records.Count,
         WallSeconds = Seconds(records),
     };

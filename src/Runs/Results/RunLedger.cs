@@ -20,6 +20,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
     private readonly List<IGrowingFile?> _files = [];  // null where the run has none of a kind
     private readonly string[] _extra;
     private readonly LoggedColumns _logged;
+    private readonly BestCheckpoint? _best;
     private MetricsCsv? _metrics;
 
     /// <summary>Begins a run, or reads the checkpoint of the one that the folder holds.</summary>
@@ -35,6 +36,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         if (_checkpoint.Exists)
             _checkpoint.Load(from => Restore(from, rounds));
         _savedRounds = _records.Count;
+        _best = BestRounds.Create(setup, _records) is { } best ? new(folder, best) : null;
         _schedule = new(setup, TimeProvider.System);
         _participants.AddRange(new int[_records.Count][]);
         _updates = _records.Sum(record => (long)record.Participants);
@@ -60,6 +62,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         EventsFile.Check(_folder, _setup, _records);
         StateReportFile.Check(_folder, _setup, _records.Count);
         EvaluationFile.Check(_folder, _setup, _records);
+        _best?.Check();
     }
 
     /// <summary>Brings metrics.csv and the growing files to the state of the checkpoint; before, nothing can be recorded.</summary>
@@ -80,6 +83,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         _updates += outcome.Participants.Length;
         _participants.Add(IsDrawable ? outcome.Participants : null);
         _files.ForEach(file => file?.Append(record.Round, outcome, rounds, details));
+        _best?.Add(record, rounds.Models);
         if (last || _schedule.IsDueAfter(record, _checkpoint.ChangedBytes))
             Save(record, rounds);
     }
@@ -106,7 +110,11 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
 
     /// <summary>The run so far.</summary>
     public RunSoFar SoFar(RoundEngine rounds) =>
-        new(_setup, rounds.Models, _records, Totals, Participants(rounds.Selected), rounds.Schedule);
+        new(_setup, rounds.Models, _records, Totals, Participants(rounds.Selected), rounds.Schedule) { NodeClocks = rounds.NodeClocks };
+
+    /// <summary>Returns the model for <c>output.best</c>, or null. After a divergence, the engine lacks the last round's model.</summary>
+    public BestModel? SelectBestModel(RoundEngine rounds, bool hasDiverged = false) =>
+        _best?.SelectModel(hasDiverged ? null : _records[^1], rounds.Models);
 
     // By its number from 1 on. Those of all rounds are there where they followed from the run.
     private Func<int, int[]> Participants(IReadOnlyList<int[]>? chosen)
@@ -157,6 +165,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
             .GetAwaiter().GetResult();
         if (_logged.ListNames(record).Any())
             new MetricsCsv(LoggedRowPath, [record], _extra).Dispose();
+        _best?.Save();
         _checkpoint.Save(to =>
         {
             to.Write(_setup.File.HashWithoutRounds);
@@ -164,6 +173,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
             to.Write(MetricsCsv.Line(record, _extra));
             rounds.Save(to);
         });
+        _best?.DeleteOthers();
         _savedRounds = record.Round;
         _schedule.RestartInterval();
     }

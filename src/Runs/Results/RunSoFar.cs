@@ -14,6 +14,9 @@ internal sealed record RunSoFar(
     /// <summary>The times of external clients, or null if they were not measured.</summary>
     internal RealTimes? RealTimes { get; init; }
 
+    /// <inheritdoc cref="RoundEngine.NodeClocks"/>
+    internal Func<int, long>? NodeClocks { get; init; }
+
     /// <summary>Returns the real or simulated timeline of the first rounds, or null if the run has none.</summary>
     internal Timeline? CreateTimeline(int rounds) => RealTimes?.CreateTimeline() ?? Timeline.Create(Setup, rounds, ListDispatched);
 

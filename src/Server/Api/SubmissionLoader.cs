@@ -113,6 +113,7 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         if (!isGpuBusy)
             MemoryCheck.CheckMinimum(setup);
         RoundOutputs.CheckSize(setup);
+        BestColumn.Check(setup);
         var resolved = setup.File.Text;
         if (isGpuBusy)
             resolved = resolved.Replace("\ndevice: cpu\n", $"\ndevice: \"{device.Device}\"\n", StringComparison.Ordinal);

@@ -19,6 +19,7 @@ internal sealed class CommittedRun
         var threads = Math.Min(experiment.MaxThreads, Environment.ProcessorCount);
         var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train) { Cancellation = experiment.Unloaded };
         Outputs = new(Setup, _store, experiment.Id);
+        Best = BestRounds.Create(Setup, []) is { } best ? new(experiment, _store, best) : null;
         if (RoundEngine.IsAsynchronous(Setup))
         {
             var clients = new AsynchronousExecutor(experiment, context, roundsDone);
@@ -43,6 +44,9 @@ internal sealed class CommittedRun
     public ClusterExecutor Executor { get; }
 
     public RoundOutputs Outputs { get; }
+
+    /// <summary>Null without <c>output.best</c>.</summary>
+    public BestRecords? Best { get; }
 
     public SiteMeans SiteMeans { get; }
 
@@ -100,6 +104,7 @@ internal sealed class CommittedRun
 
         foreach (var commit in Commits.Skip(after))
             Outputs.Verify(commit.Record);
+        Best?.Verify();
     }
 
     /// <summary>Runs the next round in memory, and lets external clients evaluate it. Call <see cref="Finish"/> next.</summary>
@@ -130,6 +135,7 @@ internal sealed class CommittedRun
         }
 
         Outputs.Store(NextRound, outcome, Engine);
+        Best?.Add(record, Engine.Models);
         (var begin, _lap) = (_lap, Stopwatch.GetTimestamp());
         var elapsed = Stopwatch.GetElapsedTime(begin, _lap) - (Executor.Recorder?.WaitForClients ?? TimeSpan.Zero);
         record = record with { WallSeconds = elapsed.TotalSeconds - record.EvaluationSeconds };
@@ -149,6 +155,7 @@ internal sealed class CommittedRun
         {
             Commits.Add(commit);
             Executor.Restore(commit);
+            Best?.Restore(commit.Record);
             SiteMeans.AddColumns(commit.Evaluations);
         }
 

@@ -27,6 +27,7 @@ internal static class RunPublisher
         store.DeleteDetails(run.Experiment.Id);
         store.Records.DeleteAll(run.Experiment.Id, Table.Broadcast);
         run.Outputs.Delete();
+        run.Best?.Delete();
     }
 
     /// <summary>Writes the rounds and the current model of an experiment that has stopped early. Its manifest has no final hash.</summary>
@@ -99,6 +100,7 @@ internal static class RunPublisher
         EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>());
         new MetricsCsv(folder.Metrics, soFar.Records, [.. ExtraColumns.For(setup).Select(column => column.Name)]).Dispose();
         run.Outputs.Write(folder, soFar.Records);
+        files.WriteBestModel(run.Best?.SelectModel(run.Commits.LastOrDefault()?.Record, soFar.Models));
         return (files, soFar);
     }
 
@@ -135,7 +137,10 @@ internal static class RunPublisher
 
         RoundRecord[] records = [.. run.Commits.Select(commit => commit.Record)];
         var soFar = new RunSoFar(
-            setup, run.Engine.Models, records, totals, round => run.Commits[round - 1].Participants, run.Engine.Schedule);
+            setup, run.Engine.Models, records, totals, round => run.Commits[round - 1].Participants, run.Engine.Schedule)
+        {
+            NodeClocks = run.Engine.NodeClocks,
+        };
         return (AddRealTimes(soFar, run.Commits), timings);
     }
 

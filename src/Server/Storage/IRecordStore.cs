@@ -144,7 +144,7 @@ internal enum Table
     /// <summary>The secure aggregation state of an uncommitted round: <see cref="SecureRecords"/>.</summary>
     SecureSum,
 
-    /// <summary>A round's part of trajectory.npz or state.npz, until the run is complete.</summary>
+    /// <summary>A round's part of trajectory.npz or state.npz, or its model for best.safetensors, until the run is complete.</summary>
     Output,
 
     /// <summary>A round that is finished but not yet committed, for those who watch the experiment.</summary>

@@ -30,6 +30,7 @@ internal sealed record OutputOption(string Set, params string[] Needs)
         new("evaluation.adversarial={ radius: 0.1, steps: 1, step: 0.1 }"),
         new("output.trajectory=true"),
         new("output.state=true", "algorithm.name=fedavgm"),
+        new("output.best=test_accuracy"),
         new("output.tensorboard=true"),
         new("output.mlflow=true"),
         new("output.checkpoint_seconds=0") { HasEffect = false },

@@ -48,6 +48,7 @@ internal static class RunOutputs
         _ when Path.GetExtension(path) == ".csv" => ReadColumns(path),
         _ when Path.GetExtension(path) == ".npz" => ReadArrays(path),
         "views.json" => ReadViews(path),
+        "best.safetensors" => [("hash", Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path))))],
         "timeline.json" => [("text", File.ReadAllText(path))],
 
         // The events have measured times, but those have a fixed width.

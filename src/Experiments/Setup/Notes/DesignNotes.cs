@@ -9,7 +9,10 @@ internal static class DesignNotes
     /// <summary>Returns one sentence for each finding.</summary>
     public static IEnumerable<string> Collect(RunSetup setup)
     {
-        string?[] notes = [CheckGossip(setup), CheckCloud(setup), CheckInitialModels(setup.Experiment), .. CheckAssignments(setup)];
+        string?[] notes =
+        [
+            CheckGossip(setup), CheckNodeNames(setup), CheckCloud(setup), CheckInitialModels(setup.Experiment), .. CheckAssignments(setup),
+        ];
         return notes.OfType<string>();
     }
 
@@ -47,6 +50,17 @@ internal static class DesignNotes
         }
 
         return $"topology: the random graphs of the first {rounds} rounds do not connect the nodes, {Consequence}; use more edges";
+    }
+
+    private static string? CheckNodeNames(RunSetup setup)
+    {
+        if (setup is not { Experiment.Topology: { } topology, Data.ClientNames: { } clients })
+            return null;
+        var kind = setup.Experiment.Catalogue.Topologies.Named(topology.Kind);
+        if (!kind.Options.Contains(NodeMatching.Option))
+            return null;
+        var nodes = setup.NodeNames ?? [.. Enumerable.Range(0, setup.Clients).Select(node => $"{node}")];
+        return NodeMatching.DescribeMismatch(nodes, clients);
     }
 
     private static string? CheckCloud(RunSetup setup) =>

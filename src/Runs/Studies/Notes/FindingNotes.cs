@@ -6,10 +6,10 @@ namespace Starling.Runs.Studies.Notes;
 /// <summary>Turns the findings that runs have recorded into notes on their table, one for each finding.</summary>
 internal static partial class FindingNotes
 {
-    // A table has its own note on these, which compares the arms and depends on the metric.
+    // A table has its own note on these, which compares the arms and depends on the metric. It does not use the best models.
     private static readonly string[] _comparedTopics =
     [
-        Topics.ChangedInputs, Topics.Diverged, Topics.MissedUpdates, Topics.Overrides, Topics.UnusedModel,
+        Topics.ChangedInputs, Topics.Diverged, Topics.MissedUpdates, Topics.Overrides, Topics.UnusedModel, BestColumn.Topic,
         DataObservations.RareClasses.Name, LearningObservations.Exploded.Name, LearningObservations.NoBetterThanOneClass.Name,
     ];
 

@@ -6,6 +6,7 @@ namespace Starling.Runs.Studies.Records;
 /// <param name="IsShare">Whether it is a fraction, such as an accuracy, and is shown in per cent.</param>
 internal sealed record Measure(string Column, string Title, bool IsShare)
 {
+    private const string Option = "--measure";
     private const string Max = ":max", Min = ":min";
     private const string GradientNorm = LandscapeMetrics.GradientNorm, Sharpness = LandscapeMetrics.Sharpness;
 
@@ -78,10 +79,14 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
 
     /// <summary>Reads <c>--measure</c>: a cost to a target, a built-in column, or another one with <c>:max</c> or <c>:min</c>.</summary>
     /// <exception cref="InputException">It is not an evaluation column, or its direction is missing or wrong.</exception>
-    public static Measure Parse(string text)
+    public static Measure Parse(string text) =>
+        Goal.Parse(text)?.ToMeasure() ?? ParseColumn(text, Option, " For the cost of reaching a target, write rounds_to:0.9.");
+
+    /// <summary>Like <see cref="Parse"/>, without costs.</summary>
+    /// <param name="key">The option or key that has the text, for errors.</param>
+    /// <param name="hint">Ends the error for an unknown column.</param>
+    public static Measure ParseColumn(string text, string key, string hint = "")
     {
-        if (Goal.Parse(text) is { } goal)
-            return goal.ToMeasure();
         var isMaximised = text.EndsWith(Max, StringComparison.Ordinal) ? true : text.EndsWith(Min, StringComparison.Ordinal) ? false
             : (bool?)null;
         var column = isMaximised is null ? text : text[..^Max.Length];
@@ -91,15 +96,15 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
             if (known.IsGeometric && isMaximised is { } given)
                 return known with { IsGeometric = false, IsMaximised = given };
             return isMaximised != !known.IsMaximised ? known : throw new InputException(
-                $"--measure {text}: {(known.IsMaximised ? "higher" : "lower")} values of {column} are better; use --measure {column}.");
+                $"{key} {text}: {(known.IsMaximised ? "higher" : "lower")} values of {column} are better; use {key} {column}.");
         }
 
         // Guessing the direction of a metric such as a Dice score would make tuning select the worst candidate.
         return isMaximised is { } direction && column != "" && IsEvaluation(column)
             ? Named(column, isShare: false) with { IsMaximised = direction }
-            : throw new InputException($"--measure: '{column}' is not a built-in evaluation column; allowed: "
+            : throw new InputException($"{key}: '{column}' is not a built-in evaluation column; allowed: "
                 + $"{string.Join(", ", BuiltIn.Select(measure => measure.Column))}. For a metric of your own, add the direction that is "
-                + $"better, as in test_dice{Max} or test_error{Min}. For the cost of reaching a target, write rounds_to:0.9.");
+                + $"better, as in test_dice{Max} or test_error{Min}.{hint}");
     }
 
     /// <summary>The evaluation columns that a run will record.</summary>
@@ -145,11 +150,11 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     };
 
     /// <summary>The error for an experiment or run that has only other evaluation columns, or null if it has this one.</summary>
-    public string? ErrorFor(string name, IEnumerable<string> columns)
+    public string? ErrorFor(string name, IEnumerable<string> columns, string key = Option)
     {
         if (IsScoredBy(columns))
             return null;
-        var error = $"--measure: {name} does not record {Column}; use one of {string.Join(", ", columns)}";
+        var error = $"{key}: {name} does not record {Column}; use one of {string.Join(", ", columns)}";
         if (Metric.IsOfObjective)
             return $"{error}, or run it with --set \"evaluation.metrics=[{Column}]\".";
         if (Goal is not null && Metric == Accuracy)

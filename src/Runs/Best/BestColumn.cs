@@ -1,0 +1,79 @@
+namespace Starling.Runs.Best;
+
+/// <summary>The column of <c>output.best</c>, and what to know about choosing a round by it.</summary>
+internal sealed class BestColumn(RunSetup setup)
+{
+    public const string Topic = "best_model";
+
+    private const string Key = "output.best";
+
+    private readonly Measure _measure = Measure.ParseColumn(setup.Experiment.Output.Best!, Key);
+
+    private string Name => _measure.ChooseColumn(_ => setup.IsGossip);
+
+    private bool MayBeLogged => new LoggedColumns(setup).IsLogged(Name);
+
+    private bool IsOnTestData => !_measure.IsOnTrainingData && !MayBeLogged && Name != "consensus_distance";
+
+    private bool ScoresOwnModels => Name.Split('_').Contains("personal")
+        || (setup.IsGossip && (_measure == Measure.NodeAccuracy || Name.StartsWith("client_", StringComparison.Ordinal)));
+
+    /// <summary>Rejects a column that the run will not have, as far as that is known before round 1.</summary>
+    /// <exception cref="InputException">It will not.</exception>
+    public static void Check(RunSetup setup)
+    {
+        if (setup.Experiment.Output.Best is not null && new BestColumn(setup).FindError() is { } error)
+            throw new InputException(error);
+    }
+
+    /// <summary>Whether a round has a finite value that is better than that of an earlier round, if there is one.</summary>
+    public bool IsBetter(RoundRecord record, RoundRecord? earlier) => Read(record) is { } value && double.IsFinite(value)
+        && (earlier is null || !_measure.Reaches(Read(earlier)!.Value, target: value));
+
+    public ManifestBest Describe(RoundRecord record) => new(Name, record.Round, Read(record)!.Value);
+
+    /// <summary>Returns the findings on the choice of a round, or on the lack of one.</summary>
+    public IEnumerable<RunFinding> ListFindings(ManifestBest? best) => RunFinding.CreateAll(
+        Severities.Warning,
+        Topic,
+        best is null ? [$"{Key}: no evaluated round has a value of {Name}, so there is no best model."] : ListCaveats());
+
+    private double? Read(RoundRecord record) =>
+        RoundRecord.Columns.FirstOrDefault(column => column.Name == Name) is { } own ? (double?)own.Of(record) : record.ExtraOf(Name);
+
+    private string? FindError()
+    {
+        if (_measure.IsFinalOnly)
+            return $"{Key}: only the last round has a value of {Name}; use another column.";
+
+        // Sites name their metrics only when they report them, and a plug-in when it logs them.
+        var hasTest = setup.Data.Test is { Count: > 0 };
+        var mayBeReported = setup.HasExternalClients && Name.StartsWith(hasTest ? "site_" : "test_", StringComparison.Ordinal);
+        if (mayBeReported || (MayBeLogged && PlugInUse.IsNeededBesideModel(setup.Experiment)))
+            return null;
+        var columns = Measure.ColumnsOf(setup).Where(column => column != Measure.TrainLoss.Column || setup.ClientsWithData > 0);
+        if (setup.HasExternalClients && !hasTest)
+            columns = columns.Union([Measure.TestLoss.Column, Measure.Accuracy.Column]);
+        return _measure.ErrorFor("this experiment", [.. columns], Key);
+    }
+
+    private IEnumerable<string> ListCaveats()
+    {
+        if (IsOnTestData && setup.Experiment.Evaluation.Split != EvaluationSection.Validation)
+        {
+            var isOfSites = setup.Data.Test is not { Count: > 0 } || Name.StartsWith("site_", StringComparison.Ordinal);
+            yield return isOfSites
+                ? $"The best {Name} is optimistic, because the sites' samples also chose the round; test that model on other samples."
+                : $"The best {Name} is optimistic, because the test set also chose the round; choose it with evaluation.split: validation.";
+        }
+
+        if (ScoresOwnModels)
+        {
+            var (owners, saved) = setup.IsGossip ? ("nodes", "their mean") : ("clients", "the global model");
+            yield return $"{Name} scores the {owners}' own models, but {RunFolder.BestModelName} holds {saved}, which has another score.";
+        }
+
+        if (setup.Privacy is not null)
+            yield return $"ε does not cover the choice of the best round, because {Name} is computed without noise.";
+    }
+}
