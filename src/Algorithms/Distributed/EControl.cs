@@ -14,46 +14,6 @@ namespace Starling.Algorithms.Distributed;
 internal sealed class EControl(double? eta, EstimateStart start, ICompressor? compressor)
     : IFederatedAlgorithm<EstimateState, EControl.Worker, ModelMessage, DeltaMessage, VectorSum>
 {
-    public static AlgorithmEntry Entry { get; } = new(
-        "econtrol", "EControl", "Gao et al., ICLR 2024", AlgorithmKind.OneStep, CompressionUse.Own,
-        [
-            Option.Fraction(
-                "eta", null, "Strength η of the error feedback. In the default, δ is the compressor's contraction factor.") with
-            {
-                Required = false, DefaultText = "min(0.1, δ)",
-            },
-            EstimateState.StartOption("gradient", "zero", "compressed"),
-        ],
-        (o, s) => FederatedRuntime.Of(
-            new EControl(o.NumberOrNull("eta"), o.Choice<EstimateStart>("start"), s.Up.Compressor) { Dim = s.Problem.Layout.Dim }, s))
-    {
-        FillDefaults = (o, s) => o.With("eta", o.NumberOrNull("eta") ?? ComputeDefaultEta(s.Up.Compressor, s.Problem.Layout.Dim)),
-        BookkeepingOf = _ => Bookkeeping.TracksMean,
-        AllReduce = new(o => o.Choice<EstimateStart>("start") is EstimateStart.Gradient ? 1 : 0),
-        Objective = GlobalObjective.Clients,
-        Implementation = typeof(EControl),
-        PaperTitles = ["EControl: fast distributed optimization with compression and error control"],
-        Description = "EControl combines error feedback with a gradient estimate, so that training converges under strong compression and "
-            + "on non-IID data. Each client keeps an estimate h_i of its gradient and an accumulated error e_i, sends the compressed "
-            + "vector c_i = compress(η e_i + g_i − h_i), and updates e_i ← e_i + g_i − h_i − c_i and then h_i ← h_i + c_i. The server "
-            + "takes an SGD step along the mean h of all clients' estimates.",
-        State = "the global model and the mean gradient estimate h on the server; the error e_i and the estimate h_i on each client",
-        Messages = "down 4d, up C; a client's first upload is 4d if start is gradient, and 2C if it is compressed",
-        Evidence = Evidence.Independent | Evidence.Identity | Evidence.Algebra,
-        Verified = "Trajectories match an independent implementation. With `start: gradient` and `start: zero`, that implementation was "
-            + "compared with third-party code. Identities: it equals EF21 with `eta: 0`, and distributed SGD without compression. "
-            + "Algebra: for every value of `start`, the sum of a client's gradients over all rounds equals the sum of its estimates plus "
-            + "its remaining error",
-        Details =
-        [
-            "The update of the error e_i uses the previous value of h_i and is not scaled by η.",
-            "The stronger the compression, the smaller η must be. When one coordinate in ten is kept, η = 0.3 diverges even without "
-                + "gradient noise.",
-            "δ is k/d if `top_k` or `rand_k` keeps k of the d values, and max(0, 1 − min(d/s², √d/s)) for `qsgd` with s levels. For "
-                + "`sign`, it is 1/d with the L1 scale and otherwise 0.",
-        ],
-    };
-
     private int Dim { get; init; }
 
     public EstimateState Init(Problem problem) => EstimateState.Start(problem);
@@ -98,4 +58,44 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
     /// until the worker's first round.
     /// </summary>
     public sealed record Worker(Vector E, Vector? H);
+
+    public static AlgorithmEntry Entry { get; } = new(
+        "econtrol", "EControl", "Gao et al., ICLR 2024", AlgorithmKind.OneStep, CompressionUse.Own,
+        [
+            Option.Fraction(
+                "eta", null, "Strength η of the error feedback. In the default, δ is the compressor's contraction factor.") with
+            {
+                Required = false, DefaultText = "min(0.1, δ)",
+            },
+            EstimateState.StartOption("gradient", "zero", "compressed"),
+        ],
+        (o, s) => FederatedRuntime.Of(
+            new EControl(o.NumberOrNull("eta"), o.Choice<EstimateStart>("start"), s.Up.Compressor) { Dim = s.Problem.Layout.Dim }, s))
+    {
+        FillDefaults = (o, s) => o.With("eta", o.NumberOrNull("eta") ?? ComputeDefaultEta(s.Up.Compressor, s.Problem.Layout.Dim)),
+        BookkeepingOf = _ => Bookkeeping.TracksMean,
+        AllReduce = new(o => o.Choice<EstimateStart>("start") is EstimateStart.Gradient ? 1 : 0),
+        Objective = GlobalObjective.Clients,
+        Implementation = typeof(EControl),
+        PaperTitles = ["EControl: fast distributed optimization with compression and error control"],
+        Description = "EControl combines error feedback with a gradient estimate, so that training converges under strong compression and "
+            + "on non-IID data. Each client keeps an estimate h_i of its gradient and an accumulated error e_i, sends the compressed "
+            + "vector c_i = compress(η e_i + g_i − h_i), and updates e_i ← e_i + g_i − h_i − c_i and then h_i ← h_i + c_i. The server "
+            + "takes an SGD step along the mean h of all clients' estimates.",
+        State = "the global model and the mean gradient estimate h on the server; the error e_i and the estimate h_i on each client",
+        Messages = "down 4d, up C; a client's first upload is 4d if start is gradient, and 2C if it is compressed",
+        Evidence = Evidence.Independent | Evidence.Identity | Evidence.Algebra,
+        Verified = "Trajectories match an independent implementation. With `start: gradient` and `start: zero`, that implementation was "
+            + "compared with third-party code. Identities: it equals EF21 with `eta: 0`, and distributed SGD without compression. "
+            + "Algebra: for every value of `start`, the sum of a client's gradients over all rounds equals the sum of its estimates plus "
+            + "its remaining error",
+        Details =
+        [
+            "The update of the error e_i uses the previous value of h_i and is not scaled by η.",
+            "The stronger the compression, the smaller η must be. When one coordinate in ten is kept, η = 0.3 diverges even without "
+                + "gradient noise.",
+            "δ is k/d if `top_k` or `rand_k` keeps k of the d values, and max(0, 1 − min(d/s², √d/s)) for `qsgd` with s levels. For "
+                + "`sign`, it is 1/d with the L1 scale and otherwise 0.",
+        ],
+    };
 }

@@ -14,66 +14,6 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
 {
     private readonly SharedReplay _replay = new();
 
-    public static AlgorithmEntry Entry { get; } = new(
-        "onebit_adam", "1-bit Adam", "Tang et al., ICML 2021", AlgorithmKind.OneStep, CompressionUse.None,
-        [
-            .. AdamRule.Options,
-            Option.Count(
-                "warmup_rounds", null,
-                "Number T_w of uncompressed warm-up steps before the second moment v is frozen. 15 to 25 % of all rounds is typical.") with
-            {
-                Min = 0, Example = "200",
-            },
-            Option.Choice(
-                "tensors", "flat", "Whether the model is compressed as one flat vector or tensor by tensor.", "flat", "per_tensor"),
-            Option.Choice(
-                "server_chunks", "1",
-                "Number of chunks, each with its own scale, in the server's compression. The word workers selects one chunk per client.",
-                "1", "workers"),
-            Option.Choice("padding", "none", "Whether vectors are padded before compression, as in DeepSpeed.", "none", "deepspeed"),
-            new(
-                "frozen_mask",
-                OptionKind.WordOrFile,
-                "Parameters whose momentum is held at 0 after warm-up. zero_inputs selects the first-layer weights of inputs that are 0 "
-                    + "in every sample. In a mask file, 1 keeps an entry and 0 freezes it.")
-            {
-                Default = "none", Words = ["none", "zero_inputs"], Surveying = "zero_inputs", Format = FileFormat.Mask,
-            },
-        ],
-        (o, s) => FederatedRuntime.Of(new OneBitAdam(AdamRule.From(o), OneBitOptions.From(o)), s, opensOwnPackets: true))
-    {
-        NeedsFullParticipation = true,
-        NeedsRounds = true,
-        WarmUpOption = "warmup_rounds",
-        Traits = [Trait.SecureSum.RuledOut("compresses updates")],
-        AllReduce = new(o => o.Integer("warmup_rounds"), CompressedAllReduce.CreateSteps),
-        Objective = GlobalObjective.Clients,
-        Implementation = typeof(OneBitAdam),
-        PaperTitles = ["1-bit Adam: communication efficient large-scale training with Adam's convergence speed"],
-        Description = "1-bit Adam runs uncompressed Adam for T_w warm-up rounds and then freezes the second moment v. After that, clients "
-            + "and server exchange the momentum as one sign bit per parameter plus a scale, with error feedback in both directions. Every "
-            + "client keeps a copy of Adam's state and replays the server's steps, so the model itself is sent only once.",
-        State = "the model, Adam's moments and the compression error on the server and on each client; the server also keeps its last "
-            + "mean gradient and its last scales",
-        Messages = "4d each way during warm-up (down for one more round); then ⌈d/8⌉ for the signs plus 4 per scale each way",
-        Evidence = Evidence.PublishedCode | Evidence.Independent,
-        Verified = "Trajectories match the authors' code (DeepSpeed) with `tensors: per_tensor`, `server_chunks: workers` and `padding: "
-            + "deepspeed`, including a run with `frozen_mask`. With the default of one flat vector and one chunk, they match an "
-            + "independent implementation",
-        Details =
-        [
-            "To compress a vector u of length d, the compressor sends its signs, counting 0 as positive, and the scale ‖u‖₂/√d. The norm "
-                + "of the compression error can exceed the norm of u.",
-            "The server sends the initial model in round 1, the mean gradients until round T_w + 1, and compressed momenta after that.",
-            "An upload has one scale, and a download has one per chunk. With `tensors: per_tensor`, each tensor has its own signs and "
-                + "scales.",
-            "`warmup_rounds` counts the uncompressed rounds. DeepSpeed's `freeze_step` equals `warmup_rounds` + 1.",
-            "Parameters whose gradient is always 0 keep v = 0, and compression noise leaks into them. Use `frozen_mask` to prevent this.",
-            "ReLU networks need a larger `epsilon`, such as 0.001. The weights of a unit that is inactive during the warm-up also keep "
-                + "v = 0, and `zero_inputs` does not cover them. With the default, such a run can diverge a few rounds after the warm-up.",
-        ],
-    };
-
     private string Advice => $"It usually helps to increase algorithm.warmup_rounds, or to use a larger algorithm.epsilon{EpsilonHint}."
         + (options.Mask is null ? " If some inputs are always 0, set algorithm.frozen_mask: zero_inputs." : "");
 
@@ -177,4 +117,64 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
 
     /// <summary>The sum of the workers' vectors, and the sum of their padding values per tensor.</summary>
     public sealed record Part(Vector Value, double[] Padding);
+
+    public static AlgorithmEntry Entry { get; } = new(
+        "onebit_adam", "1-bit Adam", "Tang et al., ICML 2021", AlgorithmKind.OneStep, CompressionUse.None,
+        [
+            .. AdamRule.Options,
+            Option.Count(
+                "warmup_rounds", null,
+                "Number T_w of uncompressed warm-up steps before the second moment v is frozen. 15 to 25 % of all rounds is typical.") with
+            {
+                Min = 0, Example = "200",
+            },
+            Option.Choice(
+                "tensors", "flat", "Whether the model is compressed as one flat vector or tensor by tensor.", "flat", "per_tensor"),
+            Option.Choice(
+                "server_chunks", "1",
+                "Number of chunks, each with its own scale, in the server's compression. The word workers selects one chunk per client.",
+                "1", "workers"),
+            Option.Choice("padding", "none", "Whether vectors are padded before compression, as in DeepSpeed.", "none", "deepspeed"),
+            new(
+                "frozen_mask",
+                OptionKind.WordOrFile,
+                "Parameters whose momentum is held at 0 after warm-up. zero_inputs selects the first-layer weights of inputs that are 0 "
+                    + "in every sample. In a mask file, 1 keeps an entry and 0 freezes it.")
+            {
+                Default = "none", Words = ["none", "zero_inputs"], Surveying = "zero_inputs", Format = FileFormat.Mask,
+            },
+        ],
+        (o, s) => FederatedRuntime.Of(new OneBitAdam(AdamRule.From(o), OneBitOptions.From(o)), s, opensOwnPackets: true))
+    {
+        NeedsFullParticipation = true,
+        NeedsRounds = true,
+        WarmUpOption = "warmup_rounds",
+        Traits = [Trait.SecureSum.RuledOut("compresses updates")],
+        AllReduce = new(o => o.Integer("warmup_rounds"), CompressedAllReduce.CreateSteps),
+        Objective = GlobalObjective.Clients,
+        Implementation = typeof(OneBitAdam),
+        PaperTitles = ["1-bit Adam: communication efficient large-scale training with Adam's convergence speed"],
+        Description = "1-bit Adam runs uncompressed Adam for T_w warm-up rounds and then freezes the second moment v. After that, clients "
+            + "and server exchange the momentum as one sign bit per parameter plus a scale, with error feedback in both directions. Every "
+            + "client keeps a copy of Adam's state and replays the server's steps, so the model itself is sent only once.",
+        State = "the model, Adam's moments and the compression error on the server and on each client; the server also keeps its last "
+            + "mean gradient and its last scales",
+        Messages = "4d each way during warm-up (down for one more round); then ⌈d/8⌉ for the signs plus 4 per scale each way",
+        Evidence = Evidence.PublishedCode | Evidence.Independent,
+        Verified = "Trajectories match the authors' code (DeepSpeed) with `tensors: per_tensor`, `server_chunks: workers` and `padding: "
+            + "deepspeed`, including a run with `frozen_mask`. With the default of one flat vector and one chunk, they match an "
+            + "independent implementation",
+        Details =
+        [
+            "To compress a vector u of length d, the compressor sends its signs, counting 0 as positive, and the scale ‖u‖₂/√d. The norm "
+                + "of the compression error can exceed the norm of u.",
+            "The server sends the initial model in round 1, the mean gradients until round T_w + 1, and compressed momenta after that.",
+            "An upload has one scale, and a download has one per chunk. With `tensors: per_tensor`, each tensor has its own signs and "
+                + "scales.",
+            "`warmup_rounds` counts the uncompressed rounds. DeepSpeed's `freeze_step` equals `warmup_rounds` + 1.",
+            "Parameters whose gradient is always 0 keep v = 0, and compression noise leaks into them. Use `frozen_mask` to prevent this.",
+            "ReLU networks need a larger `epsilon`, such as 0.001. The weights of a unit that is inactive during the warm-up also keep "
+                + "v = 0, and `zero_inputs` does not cover them. With the default, such a run can diverge a few rounds after the warm-up.",
+        ],
+    };
 }

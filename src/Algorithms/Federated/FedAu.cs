@@ -14,38 +14,6 @@ namespace Starling.Algorithms.Federated;
 internal sealed class FedAu(int? cutoff, double serverRate)
     : IFederatedAlgorithm<ModelState, FedAu.Client, ModelMessage, DeltaMessage, WeightedSum>
 {
-    public static AlgorithmEntry Entry { get; } = new(
-        "fedau", "FedAU", "Wang, Ji, ICLR 2024", AlgorithmKind.Federated, CompressionUse.Optional,
-        [
-            Option.Count(
-                "interval_cutoff", 50,
-                "Cut-off K: after K rounds of absence, an interval of length K is recorded and a new one starts, so no weight exceeds K. "
-                    + "null disables the cut-off.")
-                with { Nullable = true },
-            Option.ServerRate(1),
-        ],
-        (o, s) => FederatedRuntime.Of(new FedAu(o.IntegerOrNull("interval_cutoff"), o.Number("server_learning_rate")), s))
-    {
-        TakesOptimizer = true,
-        Objective = GlobalObjective.Clients,
-        Implementation = typeof(FedAu),
-        PaperTitles = ["A lightweight method for tackling unknown participation statistics in federated averaging"],
-        Description = "FedAU removes the bias that FedAvg has when clients participate with different, unknown probabilities. Each client "
-            + "multiplies its update by ω_i, the mean number of rounds between its past participations (its participation intervals), "
-            + "which estimates the inverse of its probability. The server sets x ← x + η_g (1/N) Σ_S ω_i Δ_i.",
-        State = "the global model on the server; the number of completed intervals and the round of the last participation on each client",
-        Messages = "down 4d, up 4d",
-        Evidence = Evidence.PublishedCode,
-        Verified = "Trajectories match the authors' code",
-        Details =
-        [
-            "A client's weight ω_i is the mean length of its earlier participation intervals. It excludes the interval that ends in the "
-                + "current round.",
-            "A client that participates for the first time has ω_i = 1, or ω_i = K if it has missed at least K rounds.",
-            "The sum is divided by the total number of clients N, not by the number of participants.",
-        ],
-    };
-
     private readonly FedAvg _fedAvg = new(Weighting.UniformAll, serverRate);
 
     public ModelState Init(Problem problem) => _fedAvg.Init(problem);
@@ -81,4 +49,36 @@ internal sealed class FedAu(int? cutoff, double serverRate)
     /// <param name="M">Number of completed intervals.</param>
     /// <param name="Last">The last round in which the client participated, or 0 if it has not yet.</param>
     public sealed record Client(int M, int Last);
+
+    public static AlgorithmEntry Entry { get; } = new(
+        "fedau", "FedAU", "Wang, Ji, ICLR 2024", AlgorithmKind.Federated, CompressionUse.Optional,
+        [
+            Option.Count(
+                "interval_cutoff", 50,
+                "Cut-off K: after K rounds of absence, an interval of length K is recorded and a new one starts, so no weight exceeds K. "
+                    + "null disables the cut-off.")
+                with { Nullable = true },
+            Option.ServerRate(1),
+        ],
+        (o, s) => FederatedRuntime.Of(new FedAu(o.IntegerOrNull("interval_cutoff"), o.Number("server_learning_rate")), s))
+    {
+        TakesOptimizer = true,
+        Objective = GlobalObjective.Clients,
+        Implementation = typeof(FedAu),
+        PaperTitles = ["A lightweight method for tackling unknown participation statistics in federated averaging"],
+        Description = "FedAU removes the bias that FedAvg has when clients participate with different, unknown probabilities. Each client "
+            + "multiplies its update by ω_i, the mean number of rounds between its past participations (its participation intervals), "
+            + "which estimates the inverse of its probability. The server sets x ← x + η_g (1/N) Σ_S ω_i Δ_i.",
+        State = "the global model on the server; the number of completed intervals and the round of the last participation on each client",
+        Messages = "down 4d, up 4d",
+        Evidence = Evidence.PublishedCode,
+        Verified = "Trajectories match the authors' code",
+        Details =
+        [
+            "A client's weight ω_i is the mean length of its earlier participation intervals. It excludes the interval that ends in the "
+                + "current round.",
+            "A client that participates for the first time has ω_i = 1, or ω_i = K if it has missed at least K rounds.",
+            "The sum is divided by the total number of clients N, not by the number of participants.",
+        ],
+    };
 }

@@ -20,6 +20,38 @@ public enum GossipOrder
 /// <param name="order">Whether nodes train before or after the gossip steps.</param>
 internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : IGossipAlgorithm<NodeState, NodeMessage>, IOrderedGossip
 {
+    private readonly Sam _sam = new(rho, guard: 1e-12);
+
+    public int Phases => gossipSteps;
+
+    public GossipOrder Order => order;
+
+    public NodeState Init(Problem problem, int node) => new(problem.X0);
+
+    public (NodeState State, NodeMessage Message) Send(NodeState node, IObjective f, LocalContext ctx) =>
+        (node, new(order == GossipOrder.AdaptThenCombine && ctx.Phase == 0 ? Train(node.X, f, ctx) : node.X));
+
+    public NodeState Mix(NodeState node, IReadOnlyList<Inbound<NodeMessage>> inbox, IObjective f, LocalContext ctx)
+    {
+        var z = Mixing.Average(inbox, message => message.Z);            // z^{q+1}_i = Σ_l w_il z^q_l
+        return new(order == GossipOrder.CombineThenAdapt && ctx.Phase == gossipSteps - 1 ? Train(z, f, ctx) : z);
+    }
+
+    public Vector Model(NodeState node) => node.X;
+
+    private Vector Train(Vector x, IObjective f, LocalContext ctx)
+    {
+        var y = x.Clone();
+        var sgd = ctx.Solver();
+        foreach (var batch in ctx.Batches(f))
+        {
+            sgd.BeginStep();
+            sgd.Step(y, _sam.Gradient(f, y, batch));                    // y ← y − η g_i(y + ρ g/‖g‖)
+        }
+
+        return y;
+    }
+
     public static AlgorithmEntry Entry { get; } = new(
         "dfedsam", "DFedSAM, DFedSAM-MGS", "Shi et al., ICML 2023", AlgorithmKind.Gossip, CompressionUse.None,
         [
@@ -60,36 +92,4 @@ internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : 
                 + "next round.",
         ],
     };
-
-    private readonly Sam _sam = new(rho, guard: 1e-12);
-
-    public int Phases => gossipSteps;
-
-    public GossipOrder Order => order;
-
-    public NodeState Init(Problem problem, int node) => new(problem.X0);
-
-    public (NodeState State, NodeMessage Message) Send(NodeState node, IObjective f, LocalContext ctx) =>
-        (node, new(order == GossipOrder.AdaptThenCombine && ctx.Phase == 0 ? Train(node.X, f, ctx) : node.X));
-
-    public NodeState Mix(NodeState node, IReadOnlyList<Inbound<NodeMessage>> inbox, IObjective f, LocalContext ctx)
-    {
-        var z = Mixing.Average(inbox, message => message.Z);            // z^{q+1}_i = Σ_l w_il z^q_l
-        return new(order == GossipOrder.CombineThenAdapt && ctx.Phase == gossipSteps - 1 ? Train(z, f, ctx) : z);
-    }
-
-    public Vector Model(NodeState node) => node.X;
-
-    private Vector Train(Vector x, IObjective f, LocalContext ctx)
-    {
-        var y = x.Clone();
-        var sgd = ctx.Solver();
-        foreach (var batch in ctx.Batches(f))
-        {
-            sgd.BeginStep();
-            sgd.Step(y, _sam.Gradient(f, y, batch));                    // y ← y − η g_i(y + ρ g/‖g‖)
-        }
-
-        return y;
-    }
 }
