@@ -1,5 +1,9 @@
 namespace Starling.Server.Grains;
 
+/// <summary>
+/// One client of a federated experiment that has external clients, or whose cluster has an earlier silo. Other synchronous runs bypass it:
+/// <see cref="AssignedRounds"/> sends their clients to each silo in batches, which saves a message and a copy of the model per client.
+/// </summary>
 [PreferLocalPlacement]
 [Reentrant]
 internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : ParticipantGrain(silo, grains), IClientGrain
