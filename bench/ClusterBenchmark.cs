@@ -58,16 +58,13 @@ internal static class ClusterBenchmark
             runs, cancellation);
         if (scores.SelectMany(score => score.Runs).DistinctBy(run => run.FinalHash).Count() > 1)
             throw new StarlingException($"{experiment}: the runs have different hashes.");
-        var twoOverOne = ListRatios(scores[2], scores[1]);
+        var twoOverOne = scores[2].ListTimeRatios(scores[1]);
         string[] cells =
         [
             experiment, .. scores.Select(score => Cells.Seconds(score.TotalSeconds)),
-            Cells.Ratio(Score.Median(ListRatios(scores[1], scores[0]))), Cells.Ratio(Score.Median(twoOverOne)),
+            Cells.Ratio(Score.Median(scores[1].ListTimeRatios(scores[0]))), Cells.Ratio(Score.Median(twoOverOne)),
             string.Join(", ", twoOverOne.Select(Cells.Ratio)),
         ];
         return $"| {string.Join(" | ", cells)} |";
     }
-
-    private static double[] ListRatios(Score of, Score to) =>
-        [.. of.Runs.Zip(to.Runs, (first, second) => first.TotalSeconds / second.TotalSeconds)];
 }

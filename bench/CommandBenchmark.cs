@@ -147,7 +147,7 @@ internal static class CommandBenchmark
 
     private static string FormatRow(Command command, Score starling, Score script)
     {
-        double[] ratios = [.. starling.Runs.Zip(script.Runs, (first, second) => first.TotalSeconds / second.TotalSeconds)];
+        var ratios = starling.ListTimeRatios(script);
         string[] cells =
         [
             command.Experiment, command.Description, Cells.Seconds(starling.TotalSeconds), Cells.Seconds(script.TotalSeconds),

@@ -30,6 +30,9 @@ internal sealed record Score(string Name, IReadOnlyList<Measurement> Runs)
         var sorted = values.Order().ToArray();
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
+
+    /// <summary>Divides the total time of each run by that of the run with which it alternated.</summary>
+    public double[] ListTimeRatios(Score other) => [.. Runs.Zip(other.Runs, (own, paired) => own.TotalSeconds / paired.TotalSeconds)];
 }
 
 /// <summary>Contenders run in turn, so that what else the machine does slows down all of them alike.</summary>

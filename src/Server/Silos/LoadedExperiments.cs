@@ -74,7 +74,7 @@ internal sealed class LoadedExperiments(
         var components = _code.Open(submission, home, reporter, () => Forget(id), forgotten);
         var experiment = ExperimentFile.ParseStored(submission.Text, home, components);
         experiment = RecordedKeys.Restore(experiment, submission.Resolved);
-        experiment = experiment.WithMetrics(areFloat32: submission.Version >= SubmissionVersions.Float32Metrics);
+        experiment = experiment.WithMetrics(SubmissionVersions.HasFloat32Metrics(submission.Version));
 
         // A Python model stays on the kind of device on which it was submitted. Earlier versions ran it on the CPU, whatever it asked for.
         if (experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython)

@@ -22,6 +22,9 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
     private readonly AlgorithmEntry _algorithm = AlgorithmFacts.EntryOf(setup.Experiment);
     private readonly Kind[] _kinds = PlugInUse.SelectKinds(setup.Experiment, setup.Experiment.Catalogue);
 
+    /// <summary>Returns whether a submission of this version has <see cref="Rule.Float32Metrics"/>. Null is version 1.</summary>
+    public static bool HasFloat32Metrics(int? version) => version >= Float32Metrics;
+
     /// <summary>Returns the version, or null for version 1, which is not written.</summary>
     public int? Choose() => ListRows().Where(row => row.Applies).Max(row => (int?)row.Version);
 
