@@ -17,7 +17,7 @@ const SEEDS_COLUMN = { id: "seeds", name: "seeds", read: ({ scored }) => scored.
 const LAST_COLUMNS = [
   { id: "6", name: "final train loss", read: ({ scored }) => averageOver(dropIfDiverged(scored), run => run.train_loss), show: digits },
   { id: "7", name: "bytes", read: ({ scored }) => averageOver(scored, run => run.bytes), show: bytes },
-  { id: "8", name: "total time", read: ({ scored }) => averageOver(scored, run => run.wall_seconds), show: duration },
+  { id: "8", name: "wall time", read: ({ scored }) => averageOver(scored, run => run.wall_seconds), show: duration },
   { id: "9", name: "started", read: ({ runs: [run] }) => run.started_at, show: dateText },
   { id: "seed", name: "seed", read: ({ scored }) => scored.length === 1 ? scored[0].seed : null },
   { id: "run", name: "run", isText: true, read: ({ runs }) => runs.length === 1 ? runs[0].folder.split("/").at(-1) : null },

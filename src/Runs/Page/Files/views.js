@@ -17,7 +17,7 @@ function tilesOf(run, views, curves) {
   const [, epsilon, delta] = /^epsilon (\S+) with (delta [^\s,]+)/.exec(views?.guarantee ?? "") ?? [];
   const [staleness, simulated] = [last("staleness_mean"), last("simulated_seconds")];
   const measure = resultKind(run);
-  // The total time beside it is real time too.
+  // The wall time beside it is real time too.
   const timeName = hasExternalClients(run) ? "time in rounds" : nameTime([run]);
   const time = simulated !== undefined ? [[duration(simulated), timeName]] : [];
   const tiles = [
@@ -27,7 +27,7 @@ function tilesOf(run, views, curves) {
     ...run.state === "diverged" ? [["–", "no result, because it diverged"]] : [],
     ...Object.entries(run.other_results ?? {}).map(([key, value]) => [exactShare(value), `${key.replaceAll("_", " ")}, last quarter`]),
     ...staleness === undefined ? time : [],
-    [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "total time"],
+    [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "wall time"],
   ];
   return element("div", "", { class: "tiles" }, ...tiles.map(([value, name]) => element("div", "", {}, element("b", value), element("span", name))));
 }
