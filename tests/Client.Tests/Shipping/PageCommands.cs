@@ -106,10 +106,9 @@ internal static partial class PageCommands
     // Further seeds and learning rates repeat the same work. The studies of the other pages keep theirs, except for the seeds of sweeps.
     private static string Shorten(string page, string code)
     {
-        var isCorePage = page == CorePageTests.Page;
-        if (isCorePage)
+        if (code.Contains("run examples/core-algorithms/", StringComparison.Ordinal) && (page is CorePageTests.Page or "README.md"))
             code = CorePageTests.Shorten(code);
-        if (isCorePage || ExamplePages.Includes(page) || code.Contains("--vary", StringComparison.Ordinal))
+        if (page == CorePageTests.Page || ExamplePages.Includes(page) || code.Contains("--vary", StringComparison.Ordinal))
             code = code.Replace("--seeds 5", "--seeds 1", StringComparison.Ordinal);
         return code;
     }

@@ -3,7 +3,7 @@ using static Starling.Server.Tests.Deployment.ComposeTests;
 
 namespace Starling.Server.Tests.Deployment;
 
-/// <summary>Checks the recipes of docs/cluster.md without a container engine.</summary>
+/// <summary>Checks the recipes for the Compose cluster without a container engine.</summary>
 public sealed class ClusterGuideTests
 {
     private const string Cluster = "docker-compose.yml";
@@ -11,7 +11,8 @@ public sealed class ClusterGuideTests
     [Fact]
     public void ThirdSilo_IsLikeTheSecond_WithItsOwnAddressAndNoPorts()
     {
-        var edited = SourceTree.Read(Cluster).Replace("\nservices:", $"\nservices:{FindCode("hostname: silo-3")["text".Length..]}");
+        var service = FindCode("operations", "hostname: silo-3")["text".Length..];
+        var edited = SourceTree.Read(Cluster).Replace("\nservices:", $"\nservices:{service}");
         var second = Services(Cluster)["silo-2"];
         second.Children.Remove("ports");
 
@@ -19,7 +20,7 @@ public sealed class ClusterGuideTests
     }
 
     [Fact]
-    public void PythonStudy_WritesToTheDataVolume() => Assert.Contains("--out /data/", FindCode("admin run net.py"));
+    public void PythonStudy_WritesToTheDataVolume() => Assert.Contains("--out /data/", FindCode("cluster", "admin run net.py"));
 
     [LinuxFact]
     public void RemedyForAStrictUmask_OpensEveryMount_ButNoSecret()
@@ -29,7 +30,7 @@ public sealed class ClusterGuideTests
             .Select(volume => volume.Split(':')[0]).Where(source => source.StartsWith("./deploy/", StringComparison.Ordinal)));
         shell.Run($"tar -C '{SourceTree.Root}' -c --exclude=secrets deploy | tar -x; mkdir deploy/secrets; chmod -R go= deploy");
 
-        shell.Run(FindCode("chmod -R"));
+        shell.Run(FindCode("cluster", "chmod -R"));
 
         Assert.Equal("", shell.Run($"find {mounts} ! -perm -o=r -o -type d ! -perm -o=x"));
         Assert.Equal("700\n", shell.Run("stat -c %a deploy/secrets"));
@@ -39,7 +40,7 @@ public sealed class ClusterGuideTests
     public void FailedBackup_KeepsTheEarlierDump()
     {
         using var shell = new SecretsContainer();
-        var backup = FindCode("pg_dump");
+        var backup = FindCode("operations", "database pg_dump");
 
         shell.Run($"date() {{ echo first; }}; docker() {{ echo dump; }}; {backup}");
         shell.Run($"date() {{ echo second; }}; docker() {{ [[ $2 == cp ]]; }}; {backup}", exitCode: 1);
@@ -47,5 +48,6 @@ public sealed class ClusterGuideTests
         Assert.Contains("dump\n", shell.ReadAll("backup").Values);
     }
 
-    private static string FindCode(string part) => Assert.Single(SourceTree.Read("docs/cluster.md").Split('`'), code => code.Contains(part));
+    private static string FindCode(string page, string part) =>
+        Assert.Single(SourceTree.Read($"docs/{page}.md").Split('`'), code => code.Contains(part));
 }
