@@ -23,6 +23,14 @@ public sealed class StateDictReaderTests : IDisposable
         Assert.Equal([0, 0.25f, 0.5f, 0.1f, 1.1f, 0, 1, 5, 0], read.Skip(2).SelectMany(tensor => tensor.Data.ToArray()));
     }
 
+    [Fact]
+    public void ACheckpointOfPyTorchBefore16_IsRejectedWithItsRemedy()
+    {
+        var path = _folder.Write("a.pt", [.. Convert.FromHexString("80028a0a6cfc9c46f9206aa850192e80024de9032e"), .. new byte[64]]);
+
+        Refusal.Says("load it with torch.load, and save it again with torch.save", () => StateDictReader.IsOne(path));
+    }
+
     [PyTorchFact]
     public void TensorsInAnotherOrder_AreReadRowByRow()
     {
