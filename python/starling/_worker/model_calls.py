@@ -72,7 +72,8 @@ class Worker:
         self.strict_mode = StrictMode()
         self._precision_flags = ExitStack()
         self._is_lent = False
-        self._held_buffers = torch.empty(0)
+        # Creating a tensor here would fix PyTorch's instruction set before the PortableFork starts.
+        self._held_buffers: Optional[Tensor] = None
         self._kept_batch: Optional[Tuple[str, Tensor, Tensor]] = None
 
     @property
@@ -108,7 +109,7 @@ class Worker:
         self._precision_flags.close()
         was_large = self.gpu.device is not None or (self._network is not None and self._choose_form(self._description).is_large)
         self._network = None
-        self._held_buffers = torch.empty(0)
+        self._held_buffers = None
         self._kept_batch = None
         self.check = None
         self.strict_mode = StrictMode()
@@ -264,7 +265,7 @@ class Worker:
         x = self.vector(0) if name is None else self.gpu.view(name)
         self.own.memory.flat.copy_(x[:self.dim])
         buffers = self.shared_buffers() if name is None else x[self.dim:]
-        self._held_buffers = buffers.to(self.gpu.device, copy=True) if len(buffers) else torch.empty(0)
+        self._held_buffers = buffers.to(self.gpu.device, copy=True) if len(buffers) else None
 
     def restore_evaluated_model(self) -> None:
         """Gives the module the tensors that the engine has sent for an evaluation, because the previous piece may have changed them."""
@@ -274,7 +275,8 @@ class Worker:
         # A task sets its parameters itself.
         if isinstance(self.own.memory, CopiedParameters):
             self.own.memory.push()
-        self.load_buffers(False, self._held_buffers)
+        if self._held_buffers is not None:
+            self.load_buffers(False, self._held_buffers)
 
     # A tensor of its own: of a slice, autograd would take a gradient that is written for a changed input.
     def vector(self, place: int) -> Tensor:
