@@ -1,8 +1,8 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// One client of a federated experiment that has external clients, or whose cluster has an earlier silo. Other synchronous runs bypass it:
-/// <see cref="AssignedRounds"/> sends their clients to each silo in batches, which saves a message and a copy of the model per client.
+/// One client of a federated experiment, if there are external clients, an earlier silo or <c>--client-grains</c>. Other synchronous runs
+/// bypass it: <see cref="AssignedRounds"/> sends their clients to each silo in batches, which saves messages and copies of the model.
 /// </summary>
 [PreferLocalPlacement]
 [Reentrant]
