@@ -46,6 +46,7 @@ internal static class Severities
 /// <summary>The values of <see cref="RunFinding.Topic"/> that more than one type uses.</summary>
 internal static class Topics
 {
+    public const string BestModel = "best_model";
     public const string ChangedInputs = "changed_inputs";
     public const string Diverged = "diverged";
     public const string MissedUpdates = "missed_updates";

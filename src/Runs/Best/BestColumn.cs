@@ -3,8 +3,6 @@ namespace Starling.Runs.Best;
 /// <summary>The column of <c>output.best</c>, and what to know about choosing a round by it.</summary>
 internal sealed class BestColumn(RunSetup setup)
 {
-    public const string Topic = "best_model";
-
     private const string Key = "output.best";
 
     private readonly Measure _measure = Measure.ParseColumn(setup.Experiment.Output.Best!, Key);
@@ -35,7 +33,7 @@ internal sealed class BestColumn(RunSetup setup)
     /// <summary>Returns the findings on the choice of a round, or on the lack of one.</summary>
     public IEnumerable<RunFinding> ListFindings(ManifestBest? best) => RunFinding.CreateAll(
         Severities.Warning,
-        Topic,
+        Topics.BestModel,
         best is null ? [$"{Key}: no evaluated round has a value of {Name}, so there is no best model."] : ListCaveats());
 
     private double? Read(RoundRecord record) =>

@@ -9,7 +9,7 @@ internal static partial class FindingNotes
     // A table has its own note on these, which compares the arms and depends on the metric. It does not use the best models.
     private static readonly string[] _comparedTopics =
     [
-        Topics.ChangedInputs, Topics.Diverged, Topics.MissedUpdates, Topics.Overrides, Topics.UnusedModel, BestColumn.Topic,
+        Topics.ChangedInputs, Topics.Diverged, Topics.MissedUpdates, Topics.Overrides, Topics.UnusedModel, Topics.BestModel,
         DataObservations.RareClasses.Name, LearningObservations.Exploded.Name, LearningObservations.NoBetterThanOneClass.Name,
     ];
 
