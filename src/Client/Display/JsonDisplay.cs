@@ -14,21 +14,32 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
 
     public void Waits(string why) => Write("waiting", new { Message = why });
 
-    public void Ended(RunEnd end, RunProgress progress) => Write("finished", new
+    public void Ended(RunEnd end, RunProgress progress)
     {
-        Rounds = progress.Round,
-        TestAccuracy = progress.Accuracy,
-        BestTestAccuracy = progress.BestAccuracy,
-        end.Directory,
-        end.FinalHash,
-        end.WallSeconds,
-        Observations = RunFinding.ListTexts(end.Findings),
-        end.Findings,
-        end.Privacy,
-        end.Best,
-        Note = end.Remark,
-        Extra = progress.ClientAccuracies.ToDictionary(one => one.Measure.Column, one => one.Value),
-    }, end.Privacy is null ? "privacy" : "", end.Best is null ? "best" : "", end.Remark is null ? "note" : "");
+        var content = new
+        {
+            Rounds = progress.Round,
+            TestAccuracy = progress.Accuracy,
+            BestTestAccuracy = progress.BestAccuracy,
+            end.Directory,
+            end.FinalHash,
+            end.WallSeconds,
+            Observations = RunFinding.ListTexts(end.Findings),
+            end.Findings,
+            end.Privacy,
+            end.Best,
+            Note = end.Remark,
+            Extra = progress.ClientAccuracies.ToDictionary(one => one.Measure.Column, one => one.Value),
+        };
+        List<string> without = [];
+        if (end.Privacy is null)
+            without.Add("privacy");
+        if (end.Best is null)
+            without.Add("best");
+        if (end.Remark is null)
+            without.Add("note");
+        Write("finished", content, [.. without]);
+    }
 
     /// <summary>Serialises an object with the entries of its <c>Extra</c> at the top level.</summary>
     public static JsonObject Flatten(object content)

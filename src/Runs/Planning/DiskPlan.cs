@@ -14,8 +14,13 @@ public sealed record DiskPlan(long Models, long States, long Trajectory, long Ev
     {
         var (rounds, model) = (setup.Experiment.Rounds, 4L * setup.Architecture.Layout.Dim);
         var models = setup.IsGossip ? setup.Clients : 1;
+        var savedModels = 2;
+        if (setup.IsGossip)
+            savedModels += models;
+        if (setup.Experiment.Output.Best is not null)
+            savedModels += 2;
         return new(
-            model * ((setup.IsGossip ? models + 2 : 2) + (setup.Experiment.Output.Best is null ? 0 : 2)),
+            model * savedModels,
             dry.ServerState + (dry.ClientState * setup.SimulatedClients),
             setup.Experiment.Output.Trajectory ? model * models * rounds : 0,
             EvaluationFile.BytesOf(setup));
