@@ -18,15 +18,10 @@ from types import BuiltinMethodType, FunctionType, MethodType, ModuleType, Simpl
 from typing import Any, Dict, Iterator, Mapping, NamedTuple, Optional, Tuple
 
 from .._protocol import notes
-from .._reflection import options
 from .._reflection.user_code import References, is_user_class
 from .._state.object_state import fingerprint
 from .._state.walker import SCALARS
-from ..algorithm import Algorithm
-from ..components import Compressor, Participation, Topology
-from ..gossip import Gossip
-from ..task import Workload
-from . import site_options
+from . import attribute_options, site_options
 
 VARIABLE = "STARLING_SCRIPT_VALUES"
 
@@ -93,10 +88,7 @@ def _list_variables(references: References) -> Iterator[_Value]:
             yield _Value(name, namespace[name], namespace, name)
     for kind in references.classes:
         # starling.run sends the current values of options. For starling.join, site_options checks them.
-        sent = []
-        if issubclass(kind, (Workload, Algorithm, Gossip, Compressor, Participation, Topology)):
-            with suppress(TypeError):
-                sent = [option.name for option in options.of_attributes(kind.__name__, kind)]
+        sent = attribute_options.list_names(kind)
         for name, value in vars(kind).items():
             if name in references.names and name not in sent and not name.startswith("__") and not isinstance(value, FunctionType):
                 yield _Value(f"{kind.__name__}.{name}", value, getattr(sys.modules.get(kind.__module__), "__dict__", {}), name)

@@ -9,6 +9,7 @@ import os
 from typing import Any, Dict, Iterator, Mapping, Tuple
 
 from .._reflection import options
+from . import attribute_options
 
 VARIABLE = "STARLING_SITE_OPTIONS"
 
@@ -19,7 +20,7 @@ def describe(kind: Any) -> str:
     """In the script: return the value of `VARIABLE`. It has only checksums, because the values may be secrets."""
     described = {}
     for definition, mapped in _list_definitions(kind):
-        present = {name: getattr(definition, name) for name in dir(definition) if _is_attribute_option(definition, name)}
+        present = {name: getattr(definition, name) for name in attribute_options.list_names(definition)}
         described[definition.__name__] = dict(present=_compute_checksums(present), mapped=_compute_checksums(mapped))
     return json.dumps(described)
 
@@ -55,10 +56,6 @@ def _list_definitions(kind: Any) -> Iterator[Tuple[Any, Dict[str, Any]]]:
             yield from _list_definitions(item)
     elif callable(kind):
         yield kind, {}
-
-
-def _is_attribute_option(definition: Any, name: str) -> bool:
-    return isinstance(definition, type) and options.is_annotated(definition, name)
 
 
 def _compute_checksums(values: Mapping[str, Any]) -> Dict[str, Any]:
