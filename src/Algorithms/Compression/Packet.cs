@@ -118,8 +118,13 @@ public sealed class Packet
         return new Packet(_buffer!, _offset + (index * size), size).Open(DenseEncoding.Instance, like);
     }
 
-    /// <summary>Whether no element of <see cref="Value"/> is infinite or NaN.</summary>
-    internal bool IsFinite() => _encoded?.IsFinite ?? Value.IsFinite();
+    /// <summary>Whether no element of a message's vector or packet is infinite or NaN.</summary>
+    internal static bool IsFinite(object leaf) => leaf switch
+    {
+        Packet { _encoded: { } encoded } => encoded.IsFinite,
+        Packet packet => packet.Value.IsFinite(),
+        _ => ((Vector)leaf).IsFinite(),
+    };
 
     private Vector Decode(IEncoding encoding, Vector like)
     {

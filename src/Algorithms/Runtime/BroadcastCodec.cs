@@ -18,7 +18,7 @@ internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOpt
         var finite = true;
         Messages.Replace(down, leaf =>
         {
-            finite &= (leaf as Vector ?? ((Packet)leaf).Value).IsFinite();
+            finite &= Packet.IsFinite(leaf);
             return leaf;
         });
         var message = Messages.Encode(down);

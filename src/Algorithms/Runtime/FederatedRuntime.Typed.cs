@@ -293,7 +293,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         _slots.Load(before.Slots, ctx, down as IHasBuffers);
         var (state, up) = _algorithm.Local(before.State, down, LocalProblem.Create(f, model, ctx), ctx);
         var slots = _slots.Save(before.Slots, ctx);
-        _up.Messages.Replace(up, leaf => (leaf is Packet packet ? packet.IsFinite() : ((Vector)leaf).IsFinite())
+        _up.Messages.Replace(up, leaf => Packet.IsFinite(leaf)
             ? leaf
             : throw new DivergedException("message", ctx.Client, ctx.Round, ctx.KnownStep, Remedy(ctx.Round)));
         var held = Settings.Down.Compressor is null ? null : model;

@@ -99,11 +99,8 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         return new MixReply(next, task.Phase == Phases - 1 && !task.IsEvent ? _nodes.Digest(next) : []);
     });
 
-    private object RequireFinite(object leaf, string what, LocalContext ctx)
-    {
-        var vector = leaf as Vector ?? ((Packet)leaf).Value;
-        return vector.IsFinite() ? leaf : throw new DivergedException(what, ctx.Client, ctx.Round, ctx.KnownStep, Remedy(ctx.Round));
-    }
+    private object RequireFinite(object leaf, string what, LocalContext ctx) =>
+        Packet.IsFinite(leaf) ? leaf : throw new DivergedException(what, ctx.Client, ctx.Round, ctx.KnownStep, Remedy(ctx.Round));
 
     private RandomKey KeyOf(NodeTask task) => new(Settings.Seed, task.Round, task.Phase, task.Node);
 

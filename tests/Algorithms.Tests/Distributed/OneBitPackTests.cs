@@ -42,7 +42,7 @@ public sealed class OneBitPackTests
         var u = Draw(1);
         u.Writable[4100] = value;
 
-        Assert.False(OneBit.Pack(new(u, [0, 0, 0]), _padded).Compressed.IsFinite());
+        Assert.False(Packet.IsFinite(OneBit.Pack(new(u, [0, 0, 0]), _padded).Compressed));
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class OneBitPackTests
             Array.ConvertAll(error.Value.Values.ToArray(), BitConverter.SingleToInt32Bits));
         Assert.Equal(expectedError.Padding, error.Padding);
         Assert.Equal(expected.Value.Values.ToArray(), packet.Value.Values.ToArray());
-        Assert.True(packet.IsFinite());
+        Assert.True(Packet.IsFinite(packet));
     }
 
     private static byte[] Encode(Packet packet)
