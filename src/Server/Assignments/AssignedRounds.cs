@@ -41,7 +41,7 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
         var plan = _divider.Divide(work, silos.Live, _secondsPerState > 0 ? moveSeconds : null);
         var parts = await Task.WhenAll(plan.GroupBy(branch => branch.Silo)
             .OrderBy(branches => branches.Key == silo.Cluster.Here)
-            .Select(branches => round.Do(branches.Key, branches, _divider.Pace(branches.Key).SecondsPerMessage + handoverSeconds)));
+            .Select(branches => round.Do(branches.Key, branches, _divider.Paces[branches.Key].SecondsPerMessage + handoverSeconds)));
         Array.ForEach(parts, Learn);
         var results = await round.Complete([.. parts.SelectMany(part => part.Results)]);
 
@@ -53,7 +53,7 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
 
     private void Learn(SiloPart part)
     {
-        var pace = _divider.Pace(part.Silo);
+        var pace = _divider.Paces[part.Silo];
         if (part.HasFailed)
             pace.Failed();
         else if (part.Assignments[0] is ({ Branches.Length: > 0 } result, var seconds))

@@ -20,8 +20,9 @@ internal sealed class BlockDivider(string here, bool keepsRanges)
     // A lent range is also tried as if its silo were this much slower, because a shorter range may need fewer sums.
     private const double Slowdown = 1.4;
 
-    private readonly Dictionary<string, SiloPace> _paces = [];
     private readonly StatePlacement _states = new();
+
+    public SiloPaces Paces { get; } = new();
 
     /// <summary>The branches of the next round, ascending, each with its silo.</summary>
     /// <param name="blocks">The work of all blocks; at least one has some.</param>
@@ -29,21 +30,18 @@ internal sealed class BlockDivider(string here, bool keepsRanges)
     /// <param name="moveSeconds">For each block, the time to move its participants' states to another silo. Null if there are none.</param>
     public List<Branch> Divide(Work[] blocks, IEnumerable<string> silos, double[]? moveSeconds = null)
     {
-        string[] names = [here, .. silos.Where(silo => silo != here && Pace(silo).IsWorthAsking()).Order(StringComparer.Ordinal)];
-        var paces = Array.ConvertAll(names, silo => Pace(silo).Or(Pace(here)));
+        string[] names = [here, .. silos.Where(silo => silo != here && Paces[silo].IsWorthAsking()).Order(StringComparer.Ordinal)];
+        var paces = Array.ConvertAll(names, silo => Paces[silo].Or(Paces[here]));
         var owners = Soonest(blocks, paces);
         if (moveSeconds is not null)
             owners = _states.ChooseOwners(owners, names, moveSeconds, plan => Seconds(plan, blocks, paces));
         for (var silo = 1; silo < names.Length; silo++)
-            Pace(names[silo]).Placed(isUsed: owners.Contains(silo));
+            Paces[names[silo]].Placed(isUsed: owners.Contains(silo));
         var branches = new List<Branch>();
         Branch.ForEach(owners, (first, count, silo) => branches.Add(new(first, count, names[silo])));
         branches.Sort((one, other) => one.First - other.First);
         return branches;
     }
-
-    /// <summary>What is known of a silo.</summary>
-    public SiloPace Pace(string silo) => _paces.TryGetValue(silo, out var pace) ? pace : _paces[silo] = new();
 
     // The silo of each block. Fewer silos may be sooner than all, so the fastest 1, 2, 4, … are tried.
     private int[] Soonest(Work[] blocks, Speed[] speeds)

@@ -5,15 +5,12 @@ namespace Starling.Server.Assignments;
 /// <param name="estimate">The speed that is assumed for it until it has been measured.</param>
 internal sealed class EvaluationDivider(string here, Speed estimate)
 {
-    private readonly Dictionary<string, SiloPace> _paces = [];
+    public SiloPaces Paces { get; } = new();
 
-    private Speed HomeSpeed => Pace(here).Or(estimate);
+    private Speed HomeSpeed => Paces[here].Or(estimate);
 
     /// <summary>The work of some consecutive rows.</summary>
     public static Work CountWork(int rows, int pieceLength) => new(rows, Math.Min(rows, pieceLength));
-
-    /// <summary>What is known of a silo.</summary>
-    public SiloPace Pace(string silo) => _paces.TryGetValue(silo, out var pace) ? pace : _paces[silo] = new();
 
     /// <summary>Estimates how long the home silo alone would take.</summary>
     public double EstimateSecondsAtHome(int rows, int pieceLength) => HomeSpeed.Seconds(CountWork(rows, pieceLength));
@@ -23,8 +20,8 @@ internal sealed class EvaluationDivider(string here, Speed estimate)
     /// <param name="lent">The other silos.</param>
     public List<(string Silo, Range Rows)> Divide(int rows, int pieceLength, IEnumerable<string> lent)
     {
-        string[] silos = [here, .. lent.Where(silo => Pace(silo).IsWorthAsking())];
-        var speeds = Array.ConvertAll(silos, silo => Pace(silo).Or(HomeSpeed));
+        string[] silos = [here, .. lent.Where(silo => Paces[silo].IsWorthAsking())];
+        var speeds = Array.ConvertAll(silos, silo => Paces[silo].Or(HomeSpeed));
         var pieces = new int[silos.Length];
         pieces[0] = 1;
         for (var left = (rows - 1) / pieceLength; left > 0; left--)
@@ -35,7 +32,7 @@ internal sealed class EvaluationDivider(string here, Speed estimate)
         foreach (var (number, silo) in silos.Index().Where(silo => pieces[silo.Index] > 0))
         {
             var end = (int)Math.Min(rows, start + ((long)pieces[number] * pieceLength));
-            Pace(silo).Placed(isUsed: true);
+            Paces[silo].Placed(isUsed: true);
             parts.Add((silo, start..end));
             start = end;
         }

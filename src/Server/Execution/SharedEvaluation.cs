@@ -83,7 +83,7 @@ internal sealed class SharedEvaluation(LoadedExperiment experiment, AggregatorCo
         var seconds = _silo.Time.GetElapsedTime(begin).TotalSeconds;
         var work = EvaluationDivider.CountWork(rows.Length, evaluation.PieceLength);
         if (!rows.IsEmpty)
-            _divider.Pace(_silo.Cluster.Here).Measured(work, threads, seconds, secondsPerMessage: 0);
+            _divider.Paces[_silo.Cluster.Here].Measured(work, threads, seconds, secondsPerMessage: 0);
     }
 
     private async Task<Answer> Ask(string silo, EvaluationRequest request)
@@ -108,11 +108,11 @@ internal sealed class SharedEvaluation(LoadedExperiment experiment, AggregatorCo
         if (answer.Reply is { } reply)
         {
             var work = EvaluationDivider.CountWork(reply.Losses.Length, pieceLength);
-            _divider.Pace(silo).Measured(work, reply.Threads, reply.WorkSeconds, Math.Max(0, answer.Seconds - reply.Seconds));
+            _divider.Paces[silo].Measured(work, reply.Threads, reply.WorkSeconds, Math.Max(0, answer.Seconds - reply.Seconds));
         }
         else if (answer.HasFailed)
         {
-            _divider.Pace(silo).Failed();
+            _divider.Paces[silo].Failed();
         }
         else
         {

@@ -51,7 +51,7 @@ public sealed class BlockDividerTests
             if (divider.Divide(Equal(32), _two).Count == 1)
                 continue;
             tried.Add(round);
-            divider.Pace("other").Measured(new(16, 1), 1, 16, 100);
+            divider.Paces["other"].Measured(new(16, 1), 1, 16, 100);
         }
 
         Assert.Equal([3, 8, 17, 34, 67], tried);
@@ -62,7 +62,7 @@ public sealed class BlockDividerTests
     {
         var divider = Known(1, 1, 1e-3);
 
-        divider.Pace("other").Failed();
+        divider.Paces["other"].Failed();
 
         Assert.Equal([1, 1, 2], Enumerable.Range(0, 3).Select(_ => divider.Divide(Equal(32), _two).Count));
     }
@@ -79,7 +79,7 @@ public sealed class BlockDividerTests
             string[] silos = ["here", .. Enumerable.Range(0, random.Next(6)).Select(number => $"silo {number}")];
             var divider = new BlockDivider("here", keepsRanges: trial % 2 == 0);
             foreach (var silo in silos.Where(_ => random.Next(4) > 0))
-                divider.Pace(silo).Measured(new(10, 1), random.Next(1, 4), random.Next(1, 20), random.NextDouble());
+                divider.Paces[silo].Measured(new(10, 1), random.Next(1, 4), random.Next(1, 20), random.NextDouble());
             (int Block, string Sum)[] summed = [.. blocks.Index().Where(block => block.Item.Samples > 0).Select(block => (block.Index, $"{block.Index}"))];
 
             var branches = divider.Divide(blocks, silos)
@@ -105,8 +105,8 @@ public sealed class BlockDividerTests
     private static BlockDivider Known(int threads, double speed, double secondsPerMessage, bool keepsRanges = false)
     {
         var divider = new BlockDivider("here", keepsRanges);
-        divider.Pace("here").Measured(new(12, 1), 1, 12, 0);
-        divider.Pace("other").Measured(new(12, 1), threads, 12 / speed / threads, secondsPerMessage);
+        divider.Paces["here"].Measured(new(12, 1), 1, 12, 0);
+        divider.Paces["other"].Measured(new(12, 1), threads, 12 / speed / threads, secondsPerMessage);
         return divider;
     }
 }

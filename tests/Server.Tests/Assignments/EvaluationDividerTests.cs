@@ -13,7 +13,7 @@ public sealed class EvaluationDividerTests
     [Fact]
     public void ASiloThatIsThreeTimesAsFast_GetsThreeQuarters()
     {
-        _divider.Pace("a").Measured(new(300, 100), threads: 1, seconds: 100, secondsPerMessage: 0);
+        _divider.Paces["a"].Measured(new(300, 100), threads: 1, seconds: 100, secondsPerMessage: 0);
 
         Assert.Equal([("here", 0..200), ("a", 200..800)], _divider.Divide(800, 100, ["a"]));
     }
@@ -21,7 +21,7 @@ public sealed class EvaluationDividerTests
     [Fact]
     public void ASiloWhoseMessagesTakeTooLong_GetsNothing()
     {
-        _divider.Pace("a").Measured(new(100, 100), threads: 1, seconds: 100, secondsPerMessage: 800);
+        _divider.Paces["a"].Measured(new(100, 100), threads: 1, seconds: 100, secondsPerMessage: 800);
 
         Assert.Equal([("here", 0..800)], _divider.Divide(800, 100, ["a"]));
     }
@@ -29,7 +29,7 @@ public sealed class EvaluationDividerTests
     [Fact]
     public void ASiloThatFailed_IsAskedAgainLater()
     {
-        _divider.Pace("a").Failed();
+        _divider.Paces["a"].Failed();
 
         Assert.Equal([1, 1, 2], Enumerable.Range(0, 3).Select(_ => _divider.Divide(800, 100, ["a"]).Count));
     }

@@ -57,7 +57,7 @@ public sealed class StatePlacementTests
             _moves += clients.Count(client => _holders[client] is { } holder && holder != branches.Key);
             Array.ForEach(clients, client => _holders[client] = branches.Key);
             var seconds = clients.Length * ClientSeconds * drawSlowdown(branches.Key);
-            _divider.Pace(branches.Key).Measured(new(clients.Length, 1), threads: 1, seconds, secondsPerMessage: 0.002);
+            _divider.Paces[branches.Key].Measured(new(clients.Length, 1), threads: 1, seconds, secondsPerMessage: 0.002);
         }
     }
 }
