@@ -22,7 +22,6 @@ public static class StarlingTool
     }
 
     private static IEnumerable<string> TakenTwice((string Name, IEnumerable<Kind> Kinds) list) =>
-        from kind in list.Kinds.CountBy(kind => kind.Name)
-        where kind.Value > 1
-        select $"{list.Name} of the catalogue: '{kind.Key}' is already registered; choose another name";
+        from name in Catalogue.ListRepeatedNames(list.Kinds)
+        select $"{list.Name} of the catalogue: '{name}' is already registered; choose another name";
 }

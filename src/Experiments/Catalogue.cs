@@ -122,6 +122,10 @@ public sealed record Catalogue
         where kinds is not null
         select (list.Name, kinds);
 
+    /// <summary>Returns the names that several kinds of one list have.</summary>
+    internal static IEnumerable<string> ListRepeatedNames(IEnumerable<Kind> kinds) =>
+        kinds.CountBy(kind => kind.Name).Where(name => name.Value > 1).Select(name => name.Key);
+
     /// <summary>Whether a plug-in's entry of the same name replaces this built-in one.</summary>
     internal static bool IsReplaceable(Kind kind) => Array.Exists(_replaceable, other => ReferenceEquals(other, kind));
 

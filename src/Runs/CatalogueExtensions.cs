@@ -107,7 +107,7 @@ public static class CatalogueExtensions
 
     private static void RequireUnique(IEnumerable<Kind> kinds, string name, string noun)
     {
-        if (kinds.Count(kind => kind.Name == name) > 1)
+        if (Catalogue.ListRepeatedNames(kinds).Contains(name))
             throw new ArgumentException($"The catalogue already has a {noun} named '{name}'; choose another name.", nameof(name));
     }
 }

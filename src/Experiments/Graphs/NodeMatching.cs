@@ -68,15 +68,5 @@ internal static class NodeMatching
         return extension is null ? -1 : TakeNode(free, client[..^extension.Length]);
     }
 
-    private static string ListNames(string[] names)
-    {
-        const int maxListed = 10;
-        var listed = string.Join(", ", names.Take(maxListed).Select(ParsedGraph.Quote));
-        return names.Length switch
-        {
-            0 => "none",
-            <= maxListed => listed,
-            _ => $"{listed} and {names.Length - maxListed} more",
-        };
-    }
+    private static string ListNames(string[] names) => names.Length == 0 ? "none" : Names.List(names, "names");
 }
