@@ -73,8 +73,7 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
         if (isTimed && file.Experiment.HasExternalClients)
             throw new InputException($"--duration: {file.Path} has external clients, which cannot be timed here; remove the option.");
         var clock = Stopwatch.StartNew();
-        var setup = file.Naming(() => ExperimentSetup.Load(file.Experiment));
-        Runs.Best.BestColumn.Check(setup);
+        var setup = file.Naming(() => LoadSetup(file.Experiment));
         var loading = clock.Elapsed;
         if (setup.Mixing is { } mixing)
             TopologyReport.Of(mixing, cancellation);
@@ -93,6 +92,13 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
             JsonLines.Write(terminal, json);
         else
             Tables.WriteNames(terminal, rows);
+    }
+
+    private static RunSetup LoadSetup(Experiment experiment)
+    {
+        var setup = ExperimentSetup.Load(experiment);
+        Runs.Best.BestColumn.Check(setup);
+        return setup;
     }
 
     private void PlanStudy(ParseResult parsed, StudyRequest request, CancellationToken cancellation)

@@ -95,8 +95,10 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
             // Metrics of plug-ins had these names first. With a direction, they are still compared by their differences.
             if (known.IsGeometric && isMaximised is { } given)
                 return known with { IsGeometric = false, IsMaximised = given };
-            return isMaximised != !known.IsMaximised ? known : throw new InputException(
-                $"{key} {text}: {(known.IsMaximised ? "higher" : "lower")} values of {column} are better; use {key} {column}.");
+            if (isMaximised is null || isMaximised == known.IsMaximised)
+                return known;
+            var better = known.IsMaximised ? "higher" : "lower";
+            throw new InputException($"{key} {text}: {better} values of {column} are better; write {column} without a direction.");
         }
 
         // Guessing the direction of a metric such as a Dice score would make tuning select the worst candidate.
