@@ -60,6 +60,25 @@ public sealed class PageStudyTests : IDisposable
     }
 
     [BrowserFact]
+    public async Task TheList_HasTheGeometricMeansAndDeviationsOfTheTable()
+    {
+        await RunStudyAsync("--set", "rounds=12", "--set", "evaluation={ metrics: [gradient_norm] }", "--measure", "gradient_norm");
+        await using var server = await PageServer.StartAsync(_folder["runs"], 0);
+        await using var browser = await Browser.OpenAsync(server.Url);
+        await browser.WaitAsync(HasFigure);
+
+        var table = File.ReadAllLines(_folder["runs/study/table.csv"]).Select(line => line.Split(',')).ToArray();
+        var place = Array.IndexOf(await ReadAsync(browser, "#list thead th"), "gradient norm") + 1;
+        var means = await ReadAsync(browser, $"#runs tr > :nth-child({place})");
+        var deviations = await ReadAsync(browser, $"#runs tr > :nth-child({place + 1})");
+
+        Assert.Equal(ReadColumn("result").Select(mean => double.Parse($"{mean:G4}")), means.Select(double.Parse));
+        Assert.Equal(ReadColumn("deviation").Select(deviation => $"×/÷ {deviation:F2}"), deviations);
+
+        IEnumerable<double> ReadColumn(string name) => table[1..].Select(row => double.Parse(row[Array.IndexOf(table[0], name)]));
+    }
+
+    [BrowserFact]
     public async Task RunsOfAnUndoneEdit_HaveTheirOwnRow_WhichIsMarked()
     {
         var file = _folder.Write("table.yaml", """

@@ -132,7 +132,7 @@ internal sealed record ListedRun(
             Group = Configuration.GroupOf(all),
             Experiment = experiment,
             Measure = measure?.Column ?? "",
-            Result = scored is null ? null : AverageLastQuarter(curves, scored.Column),
+            Result = scored is null ? null : AverageLastQuarter(curves, scored),
             OtherResults = scored is { IsShare: true } ? AverageOtherAccuracies(curves, scored) : null,
             Best = measured.Length > 0 ? measure!.Best(measured) : null,
             WallSeconds = Last(curves.WallSeconds) ?? 0,
@@ -142,11 +142,13 @@ internal sealed record ListedRun(
         };
     }
 
-    /// <summary>Averages a column over the last quarter of the rounds; null if it has no value there.</summary>
-    public static double? AverageLastQuarter(RunCurves curves, string column)
+    /// <summary>Averages a metric over the last quarter of the rounds; null if it has no value there.</summary>
+    public static double? AverageLastQuarter(RunCurves curves, Measure measure)
     {
         var start = (1 - StudyRun.Late) * (Last(curves.Round) ?? 0);
-        return curves.ValuesOf(column).Where((_, i) => curves.Round[i] > start).Average();
+        var column = measure.ChooseColumn(curves.HasValues);
+        double[] values = [.. curves.ValuesOf(column).Where((_, i) => curves.Round[i] > start).OfType<double>()];
+        return values.Length > 0 ? measure.Average(values) : null;
     }
 
     private static Dictionary<string, double>? AverageOtherAccuracies(RunCurves curves, Measure shown)
@@ -155,7 +157,7 @@ internal sealed record ListedRun(
         Measure[] accuracies = [Studies.Records.Measure.Accuracy, Studies.Records.Measure.NodeAccuracy, SiteScores.PersonalAccuracy];
         foreach (var measure in accuracies)
         {
-            if (measure != shown && AverageLastQuarter(curves, measure.Column) is { } result)
+            if (measure != shown && curves.HasValues(measure.Column) && AverageLastQuarter(curves, measure) is { } result)
                 results[measure.Column] = result;
         }
 

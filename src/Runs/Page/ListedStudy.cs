@@ -27,6 +27,11 @@ internal sealed record ListedStudy(string Id, string Name)
 /// <param name="IsShare">Whether it is shown in per cent.</param>
 internal sealed record ListedMeasure(string Name, string Column, bool IsShare)
 {
+    /// <summary>Whether the column is averaged geometrically over rounds and seeds, as in the study's table.</summary>
+    public bool IsGeometric => Metric.IsGeometric;
+
+    private Measure Metric => Measure.Parse(Name).Metric;
+
     /// <inheritdoc cref="ListedRun.AverageLastQuarter"/>
-    public double? Score(RunCurves curves) => ListedRun.AverageLastQuarter(curves, Measure.Parse(Name).ChooseColumn(curves.HasValues));
+    public double? Score(RunCurves curves) => ListedRun.AverageLastQuarter(curves, Metric);
 }

@@ -63,14 +63,14 @@ function listMetrics(firsts) {
   for (const run of firsts) {
     const selected = studies.get(run.study)?.measure;
     if (selected)
-      metrics.set(selected.column, selected.is_share);
+      metrics.set(selected.column, { isShare: selected.is_share, isGeometric: selected.is_geometric });
     if (run.measure)
-      metrics.set(run.measure, !resultKind(run).isLoss);
+      metrics.set(run.measure, { isShare: !resultKind(run).isLoss });
     for (const name of Object.keys(run.other_results ?? {}))
-      metrics.set(name, true);
+      metrics.set(name, { isShare: true });
   }
 
-  return [...metrics].map(([name, isShare]) => ({ name, isShare }));
+  return [...metrics].map(([name, scale]) => ({ name, ...scale }));
 }
 
 function readResult(run, metric) {
@@ -83,26 +83,34 @@ function nameMetric(metric, isValidation) {
   return (isValidation ? metric.replace(/^test_/, "validation_") : metric).replaceAll("_", " ");
 }
 
-function createResultColumns({ name, isShare }, isValidation) {
-  const read = run => readResult(run, name);
+function createResultColumns({ name, isShare, isGeometric }, isValidation) {
+  const [toScale, fromScale] = isGeometric ? [Math.log, Math.exp] : [Number, Number];
+  const summarise = (scored, statistic, minSeeds) => {
+    const values = dropIfDiverged(scored).map(run => readResult(run, name)).filter(Number.isFinite).map(toScale);
+    // As in a study's table, there is no geometric mean if a seed's result is not positive.
+    return values.length >= minSeeds && values.every(Number.isFinite) ? fromScale(statistic(values)) : null;
+  };
   const average = {
     id: `mean:${name}`,
     name: nameMetric(name, isValidation),
-    title: "Mean over the last quarter of the rounds",
-    read: ({ scored }) => averageOver(dropIfDiverged(scored), read),
+    title: `${isGeometric ? "Geometric mean" : "Mean"} over the last quarter of the rounds`,
+    read: ({ scored }) => summarise(scored, mean, 1),
     show: isShare ? exactShare : digits,
   };
   const spread = {
     id: `sd:${name}`,
     name: "SD",
-    title: `Standard deviation of ${name} over the seeds`,
-    read: ({ scored }) => {
-      const values = dropIfDiverged(scored).map(read).filter(Number.isFinite);
-      return values.length > 1 ? deviation(values) : null;
-    },
-    show: value => isShare ? (100 * value).toFixed(2) : String(Number(value.toPrecision(2))),
+    title: `${isGeometric ? "Geometric standard" : "Standard"} deviation of ${name} over the seeds`,
+    read: ({ scored }) => summarise(scored, deviation, 2),
+    show: value => formatDeviation(value, isShare, isGeometric),
   };
   return [average, spread];
+}
+
+function formatDeviation(value, isShare, isGeometric) {
+  if (isGeometric)
+    return `×/÷ ${value.toFixed(2)}`;
+  return isShare ? (100 * value).toFixed(2) : String(Number(value.toPrecision(2)));
 }
 
 function createBestColumn(firsts, isValidation) {
