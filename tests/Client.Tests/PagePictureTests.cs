@@ -80,7 +80,7 @@ public sealed class PagePictureTests : IDisposable
             "dfedsam.yaml",
             """
             rounds: 40
-            data: { source: digits, clients: 16, partition: { kind: dirichlet, alpha: 0.1 } }
+            data: { source: digits, clients: 12, partition: { kind: dirichlet, alpha: 0.1 } }
             model: { kind: mlp, hidden: [64] }
             local: { steps: 5, batch_size: 16, learning_rate: 0.1 }
             algorithm: { name: dfedsam }
@@ -89,7 +89,7 @@ public sealed class PagePictureTests : IDisposable
             """);
         await Captured.RunAsync("run", file, "--out", _folder["nodes"], "--quiet");
         await using var server = await PageServer.StartAsync(_folder["nodes"], 0);
-        await using var browser = await OpenAsync(server, 1700, 740);
+        await using var browser = await OpenAsync(server, 1700, 790);
         await WriteAsync("nodes", await browser.PictureAsync());
     }
 
