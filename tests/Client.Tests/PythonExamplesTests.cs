@@ -1,9 +1,12 @@
 namespace Starling.Client.Tests;
 
-/// <summary>The scripts of examples/python and the example of docs/models.md do what they say.</summary>
+/// <summary>The scripts of examples/python, of docs/models.md and of the min-max game do what they say.</summary>
 [Slow]
 public sealed class PythonExamplesTests : IDisposable
 {
+    private const string ModelsPage = "docs/models.md";
+    private const string GamePage = "examples/min-max-game/README.md";
+
     private readonly TempFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -27,25 +30,25 @@ public sealed class PythonExamplesTests : IDisposable
     [PyTorchFact]
     public async Task ModelsPage_HasACompleteExample()
     {
-        PyTorch.Run(_folder.Path, Block("TorchScript modules", "python"));
+        PyTorch.Run(_folder.Path, Block(ModelsPage, "python"));
 
-        var run = await Train(_folder.Write("net.yaml", Block("TorchScript modules", "yaml")));
+        var run = await Train(_folder.Write("net.yaml", Block(ModelsPage, "yaml")));
 
         Assert.True(File.Exists(Path.Combine(run, "model.pt")));
     }
 
     [NumPyFact]
-    public async Task ModelsPage_HasAGame_ThatIsSolved()
+    public async Task TheExampleGame_IsSolved()
     {
-        NumPy.Run(_folder.Path, Block("Min-max games", "python"));
+        NumPy.Run(_folder.Path, Block(GamePage, "python"));
 
-        var run = await Train(_folder.Write("game.yaml", Block("Min-max games", "yaml")));
+        var run = await Train(_folder.Write("game.yaml", Block(GamePage, "yaml")));
 
         Assert.InRange(MetricsCsv.Read(Path.Combine(run, "metrics.csv"))[^1].TrainLoss!.Value, 0, 1e-10);
     }
 
-    private static string Block(string heading, string language) =>
-        SourceTree.Read("docs/models.md").Split($"## {heading}\n")[1].Split($"```{language}\n")[1].Split("```")[0];
+    private static string Block(string page, string language) =>
+        SourceTree.Read(page).Split($"```{language}\n")[1].Split("```")[0];
 
     private static string RunScript(string name, string argument) => NumPy.Run(
         Path.Combine(SourceTree.Root, "examples/python"), $"import runpy, sys; sys.argv = ['', '{argument}']; runpy.run_path('{name}', run_name='__main__')");
