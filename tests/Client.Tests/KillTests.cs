@@ -95,7 +95,10 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
         Assert.Equal(States(whole), States(Killed));
     }
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 20)];
+    // Each schedule is killed at two moments, and at three more by the exhaustive suite.
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 8)];
+
+    public static TheoryData<int> FurtherSeeds => [.. Enumerable.Range(8, 12)];
 
     [Long]
     [ExportTheory(OnEveryPython = false)]
@@ -128,6 +131,11 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
         ResumedLike(whole, Killed);
         Assert.Equal(File.ReadAllBytes(Path.Combine(whole, "events.npz")), File.ReadAllBytes(Path.Combine(Killed, "events.npz")));
     }
+
+    [Exhaustive]
+    [ExportTheory(OnEveryPython = false)]
+    [MemberData(nameof(FurtherSeeds))]
+    public Task ScheduledRunThatIsKilled_AtFurtherMoments(int seed) => ScheduledRunThatIsKilled_IsResumedToTheSameBitsAndEvents(seed);
 
     public void Dispose() => _folder.Dispose();
 
