@@ -42,6 +42,24 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
         });
     }
 
+    // Without the CUDA build, a GPU needs a Python worker.
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public void EveryWay_HasTheCodeOfThePythonWorkers(string way)
+    {
+        var expected = ReadSources(SourceTree.Root);
+
+        Assert.Contains("start.py", expected.Keys);
+        Assert.Equal(expected, ReadSources(Tool(way).Folder));
+
+        static Dictionary<string, string> ReadSources(string root)
+        {
+            var package = Path.Combine(root, "python", "starling");
+            return Directory.GetFiles(package, "*.py", SearchOption.AllDirectories)
+                .ToDictionary(file => Path.GetRelativePath(package, file), File.ReadAllText);
+        }
+    }
+
     [Fact]
     public void TheFirstPrograms_PrintWhatTheirPageSays() =>
         Assert.All(packages.Printed, program => Assert.Equal(program.Expected, program.Found));
