@@ -34,12 +34,15 @@ internal static partial class PageCommands
 
         """;
 
-    // The number is taken from the command's first file.
+    // The number is taken from the command's shortest file. A tenth of another could exceed that file's whole run.
     private const string TenthOfRounds =
         """
         ./starling() {
           if [[ $1 == run && $2 == examples/*.yaml ]]; then
-            set -- "$@" --set "rounds=$(awk '$1 == "rounds:" { print int(($2 + 9) / 10) }' "$2")"
+            local files rounds
+            files=$(printf '%s\n' "$@" | grep '^examples/.*\.yaml$')
+            rounds=$(awk '$1 == "rounds:" { print int(($2 + 9) / 10) }' $files | sort -n | sed -n 1p)
+            set -- "$@" --set "rounds=$rounds"
           fi
           command ./starling "$@"
         }
