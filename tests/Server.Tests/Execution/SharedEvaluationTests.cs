@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
@@ -40,6 +41,20 @@ public sealed class SharedEvaluationTests : IAsyncLifetime
         Assert.Contains(Requests, request => request.IsOfTest);
         var personal = await RunAndCompare(CreateExperiment("fedavg", rounds: 2).Replace("[16]", "[16], parts: { personal: 1 }"));
         Assert.DoesNotContain(Requests, request => request.Experiment == personal);
+    }
+
+    [Fact]
+    public async Task TheBestModel_IsThatOfOneProcess()
+    {
+        var yaml = CreateExperiment("fedavg", rounds: 4) + "\noutput: { best: test_loss }\n";
+        var experiment = ExperimentFile.Parse(yaml, _folder["test.yaml"]);
+        var local = (experiment with { Output = experiment.Output with { Directory = _folder["runs"] } }).Run();
+        var expected = await File.ReadAllBytesAsync(Path.Combine(local.Folder, "best.safetensors"));
+
+        var id = await RunAndCompare(yaml);
+
+        Assert.Contains(Requests, request => request.Experiment == id);
+        Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(expected)), _one.Store.RunFiles(id)!.Single(file => file.Name == "best.safetensors").Sha256);
     }
 
     [Fact]
