@@ -62,7 +62,10 @@ public sealed class PageStudyTests : IDisposable
     [BrowserFact]
     public async Task TheList_HasTheGeometricMeansAndDeviationsOfTheTable()
     {
-        await RunStudyAsync("--set", "rounds=12", "--set", "evaluation={ metrics: [gradient_norm] }", "--measure", "gradient_norm");
+        // With these steps, the norm fluctuates, so its arithmetic and geometric means differ.
+        await RunStudyAsync(
+            "--set", "rounds=12", "--set", "local={ steps: 1, batch_size: 2, learning_rate: 2 }",
+            "--set", "evaluation={ metrics: [gradient_norm] }", "--measure", "gradient_norm");
         await using var server = await PageServer.StartAsync(_folder["runs"], 0);
         await using var browser = await Browser.OpenAsync(server.Url);
         await browser.WaitAsync(HasFigure);
