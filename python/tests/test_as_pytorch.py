@@ -201,11 +201,14 @@ def test_what_would_give_a_wrong_result_is_rejected(home, runs):
 
 @pytest.mark.parametrize(
     ("name", "notes"), [("mean", ["loss returns a mean", "large batches are split"]), ("moved", ["the parameters of Net were moved"])])
-def test_a_run_of_an_earlier_version_verifies_with_a_note(tmp_path, name, notes):
+def test_a_run_of_an_earlier_version_verifies_with_a_note(tmp_path, monkeypatch, name, notes):
     run = shutil.copytree(Path(__file__).parent / "stored" / "24b43fd5" / name, tmp_path / name)
     # The runs were recorded with OpenBLAS's AVX-512 kernels, which their signature does not name. Elsewhere, compare as for other kernels.
     processor, manifest = Path("/proc/cpuinfo"), run / "manifest.json"
-    if not processor.exists() or "avx512f" not in processor.read_text():
+    if processor.exists() and "avx512f" in processor.read_text():
+        # OpenBLAS does not choose them for a processor that is newer than itself.
+        monkeypatch.setenv("OPENBLAS_CORETYPE", "SkylakeX")
+    else:
         manifest.write_text(manifest.read_text().replace("; avx2", "; avx512"))
     code, output = call("verify", run / "inputs" / "net.py", run)
     assert code == 0 and all(note in output for note in notes), output
