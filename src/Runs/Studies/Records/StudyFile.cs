@@ -21,7 +21,10 @@ internal sealed record StudyFile
     /// The version of new studies. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. From format 4 on, runs use
     /// the corrected rules. For the tables of each format, see <see cref="ComparisonOptions.Format"/>.
     /// </summary>
-    public const int NewestFormat = 10;
+    public const int NewestFormat = 11;
+
+    /// <summary>The last format without notes on unscored rounds, and in which a model that learned nothing can win.</summary>
+    public const int FormatWithoutScoreChecks = 10;
 
     /// <summary>The last format without geometric measures, <see cref="TuningSeeds"/> and a sweep's row of uploads.</summary>
     public const int FormatWithoutRatios = 9;
