@@ -114,7 +114,7 @@ internal sealed record ComparedArms(
     private static ComparedArms FromArms(StudyTable table) => new(
         [.. table.Headings],
         [.. table.Results.Select(result => DescribeArm(table, result))],
-        table.Notes, table.Caption + Shortened(table.Comparison));
+        table.Notes, table.Caption);
 
     private static ComparedArm DescribeArm(StudyTable table, ArmResult result)
     {
@@ -123,15 +123,6 @@ internal sealed record ComparedArms(
         return row.Ratio is { } ratio
             ? arm with { Ratio = new(ratio.Mean, row.DrawnInterval?.Low, row.DrawnInterval?.High) }
             : arm with { Difference = row.Difference?.Mean, Low = row.ShownInterval?.Low, High = row.ShownInterval?.High };
-    }
-
-    // The list above has results of whole runs, which look like a contradiction.
-    private static string Shortened(ArmComparison comparison)
-    {
-        var longer = comparison.Arms.Where(arm => comparison.Spent(arm, Budget.Rounds) > comparison.Most).Select(arm => arm.Name).ToArray();
-        return comparison.Measure.UsesBudget && comparison.Options.At == Budget.Rounds && longer.Length > 0
-            ? $" Later rounds of {string.Join(", ", longer)} are not included."
-            : "";
     }
 }
 

@@ -12,8 +12,8 @@ public sealed class StudyCallTests : IDisposable
         _folder.Write("base.yaml", """
             rounds: 4
             data: { source: digits, clients: 4, train_samples: 300, partition: { kind: dirichlet-per-client, alpha: 1 } }
-            model: { kind: mlp, hidden: [4] }
-            local: { steps: 3, batch_size: 16, learning_rate: 0.1 }
+            model: { kind: mlp, hidden: [16] }
+            local: { steps: 3, batch_size: 16, learning_rate: 0.3 }
             algorithm: { name: fedavg }
             """),
     ];

@@ -6,6 +6,8 @@ internal sealed record ArmResult(Arm Arm, ArmRow Row, ArmComparison Comparison);
 /// <summary>Compares arms with a baseline: the result and cost of each, and whether its difference is significant.</summary>
 internal sealed class ArmComparison
 {
+    private const double UnscoredShare = 0.05;
+
     private readonly ILookup<ulong, StudyRun> _bySeed;
     private readonly Dictionary<(Budget, Arm), double> _commonLimits = [];
 
@@ -117,6 +119,12 @@ internal sealed class ArmComparison
         return totals.Length == 0 || totals.Contains(null) ? null : totals.Average();
     }
 
+    /// <summary>Whether an arm spent clearly more than the budget, so that the end of its training is not scored.</summary>
+    public bool OutlastsBudget(Arm arm) => Measure.UsesBudget && Spent(arm, Options.At) is { } spent && ExceedsLimit(spent, Most);
+
+    /// <summary>Whether a cost is more than 5 % above a budget.</summary>
+    public static bool ExceedsLimit(double cost, double limit) => cost > (1 + UnscoredShare) * limit;
+
     /// <summary>Compares each arm with the baseline within the budget of an arm.</summary>
     /// <param name="budget">What is spent.</param>
     /// <param name="whose">The arm whose spending is the budget, seed by seed.</param>
@@ -201,7 +209,8 @@ internal sealed class ArmComparison
             ?? (Scored(run) is { } one && Scored(baseline) is { } other
                 ? Comparability.Between(one, other, Limit(budget, whose, run.Seed)) ?? SiteScores.FindObstacle(metric, one, other)
                 : null)).FirstOrDefault(obstacle => obstacle is not null);
-        return SiteTraining.AddObstacle(found, RunsOf(arm), RunsOf(Arms[0]));
+        return SiteTraining.AddObstacle(found, RunsOf(arm), RunsOf(Arms[0]))
+            ?? ConstantModels.FindObstacle(Measure, Options.Format, [.. RunsOf(arm), .. RunsOf(Arms[0])]);
 
         RunScore? Scored(StudyRun run) => HasDiverged(run) ? null : ScoreOf(run, Options.Result, budget, whose);
     }

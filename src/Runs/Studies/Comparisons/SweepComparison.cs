@@ -195,6 +195,7 @@ internal sealed class SweepComparison
             ?? (result.Comparison.ScoreOf(run, kind) is { } one && baseline.Comparison.ScoreOf(other, kind) is { } two
                 ? Comparability.Between(one, two, budget: 0)
                 : null)).FirstOrDefault(obstacle => obstacle is not null);
-        return SiteTraining.AddObstacle(found, result.Arm.Runs, baseline.Arm.Runs);
+        return SiteTraining.AddObstacle(found, result.Arm.Runs, baseline.Arm.Runs)
+            ?? ConstantModels.FindObstacle(Measure, result.Comparison.Options.Format, [.. result.Arm.Runs, .. baseline.Arm.Runs]);
     }
 }

@@ -55,7 +55,7 @@ internal sealed class Study
         string[] faults = [.. StudyRules.ErrorsOf(arms, measure), .. StudyRules.ErrorsOf(_file, arms, former, folder)];
         if (faults.Length > 0)
             throw new InputException([.. faults.Distinct()]);
-        Warnings = [.. arms.GroupBy(arm => arm.Setting).SelectMany(same => StudyRules.WarningsOf([.. same])).Distinct()];
+        Warnings = [.. arms.GroupBy(arm => arm.Setting).SelectMany(same => StudyRules.WarningsOf([.. same], measure)).Distinct()];
         _trials =
         [
             .. from arm in _executed
@@ -141,7 +141,7 @@ internal sealed class Study
     {
         var trials = _trials.Length == 0 ? [] : CreateTrialRunner().Assess(cancellation);
         var arms = _arms.Zip(_file.Arms, (arm, stored) => (Arm: arm, stored.Search)).DistinctBy(one => (one.Arm.Name, one.Arm.OwnSetting));
-        _survey = new(arms, trials, _measure, chosen => RunnerOf(chosen).Assess(cancellation));
+        _survey = new(arms, trials, _measure, _file.Format, chosen => RunnerOf(chosen).Assess(cancellation));
         return _survey.Forecast;
     }
 
@@ -281,7 +281,7 @@ internal sealed class Study
     {
         if (trials.Length == 0)
             return (arm.Candidates[0], null);
-        var (best, tuning) = Search.Choose(arm, trials, _measure);
+        var (best, tuning) = Search.Choose(arm, trials, _measure, _file.Format);
         if (_file.Format <= StudyFile.FormatWithoutRatios)
             return (best, tuning);
         var trial = Search.Trial(best.Experiment, _file.Seeds[0], _measure);

@@ -26,8 +26,9 @@ internal static class StudyRules
     ];
 
     /// <summary>What will limit the conclusions of a study that can run.</summary>
-    public static IEnumerable<string> WarningsOf(IReadOnlyList<PlannedArm> arms) =>
+    public static IEnumerable<string> WarningsOf(IReadOnlyList<PlannedArm> arms, Measure? measure) =>
     [
+        .. UnscoredRounds.Predict(arms, measure),
         .. arms.Where(arm => arm.Candidates.Count > 1).SelectMany(Search.WarningsOf),
         .. from arm in arms
            where arm.Distinct.Count < arm.Candidates.Count

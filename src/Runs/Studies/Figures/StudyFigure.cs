@@ -85,9 +85,10 @@ internal static class StudyFigure
         if (curves.All(curve => curve.Length == 0))
             return [];
 
-        // The steep start is cut off, so that late differences are visible.
+        // The steep start is cut off unless it is scored, so that late differences are visible.
         var last = curves.SelectMany(curve => curve).Max(point => point.X);
-        var late = curves.SelectMany(curve => curve).Where(point => point.X > StudyRun.Late * last);
+        var start = Math.Min(StudyRun.Late * last, (1 - StudyRun.Late) * comparison.Most);
+        var late = curves.SelectMany(curve => curve).Where(point => point.X > start);
         var y = FitValues(comparison, late.SelectMany(point => new[] { point.Low, point.High }));
         var budget = comparison.Options.At.ToQuantity(Quantity.NameTime(comparison.HasRealTime));
 
@@ -99,16 +100,35 @@ internal static class StudyFigure
             [.. Points(curve.Item, point => point.High), .. Points(curve.Item, point => point.Low).Reverse()],
             Palette.Colour(curve.Index), 0.13));
         var lines = drawn.Select(curve => new Line(Palette.Curve(curve.Index, curve.Index), [.. Points(curve.Item, point => point.Mean)]));
-        var from = (1 - StudyRun.Late) * comparison.Most;
-        Shape[] scored = comparison.Options.Result != RunResultKind.Quarter ? [] :
-        [
-            plot.VerticalLine(from, new(Palette.Axis, 0.6, 2, 2)),
-            new Label(plot.XAt(from) + 3, frame.Bottom - 4, "scored", Colour: Palette.Faint),
-        ];
+        var scored = MarkScoredPart(comparison, plot);
         return [.. plot.DrawYAxis(), .. plot.DrawXAxis(), .. scored, new Group([.. bands, .. lines]) { Clip = frame }];
 
         IEnumerable<Point> Points(MeanPoint[] curve, Func<MeanPoint, double> value) =>
             curve.Select(point => plot.At(point.X, value(point)));
+    }
+
+    private static List<Shape> MarkScoredPart(ArmComparison comparison, Plot plot)
+    {
+        const string Scored = "scored", End = "end of scoring";
+        const double Gap = 3;
+        var pen = new Pen(Palette.Axis, 0.6, 2, 2);
+        var start = (1 - StudyRun.Late) * comparison.Most;
+        var (left, right, y) = (plot.XAt(start), plot.XAt(comparison.Most), plot.Frame.Bottom - 4);
+        var hasStart = comparison.Options.Result == RunResultKind.Quarter;
+        var hasEnd = comparison.Arms.Any(comparison.OutlastsBudget);
+        List<Shape> shapes = [];
+        if (hasStart)
+            shapes.Add(plot.VerticalLine(start, pen));
+        if (hasEnd)
+            shapes.Add(plot.VerticalLine(comparison.Most, pen));
+
+        if (hasStart && (!hasEnd || right - left >= FigureFont.WidthOf(Scored) + (2 * Gap)))
+            shapes.Add(new Label(left + Gap, y, Scored, Colour: Palette.Faint));
+        else if (hasEnd && plot.Frame.Right - right >= FigureFont.WidthOf(End) + Gap)
+            shapes.Add(new Label(right + Gap, y, End, Colour: Palette.Faint));
+        else if (hasEnd)
+            shapes.Add(new Label(right - Gap, y, End, Anchor.End, Palette.Faint));
+        return shapes;
     }
 
     // Uses the rounds that were evaluated with every seed.

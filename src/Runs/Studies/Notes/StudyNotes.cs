@@ -62,7 +62,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             return $"{heading}: the cost until the first evaluation with {goal.TargetTitle} or better";
         if (Metric.IsFinalOnly)
             return $"{heading} after each run's last round";
-        return $"{heading}{(Metric.IsShare ? " in %" : "")}: {What()} {budget ?? Most()}";
+        return $"{heading}{(Metric.IsShare ? " in %" : "")}: {What()} {budget ?? DescribeBudget()}";
     }
 
     /// <summary>The part of a caption that says how the seeds are summarised.</summary>
@@ -86,7 +86,9 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         var target = comparison is { Target: null } or { Measure.Goal: not null }
             ? ""
             : $" \"to {numbers.Target}\": median rounds to reach it.";
-        return $"{first}, {DescribeSpread(comparison.Measure, seeds)}.{paired}{target}";
+        var hasUnscoredRounds = !comparison.HasEarlyStops && comparison.Arms.Any(comparison.OutlastsBudget);
+        var costs = hasUnscoredRounds ? " The costs and the rounds to the target cover whole runs." : "";
+        return $"{first}, {DescribeSpread(comparison.Measure, seeds)}.{paired}{target}{costs}";
     }
 
     private string What() => comparison.Options.Result switch
@@ -97,13 +99,15 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         _ => "mean of the last quarter of",
     };
 
-    private string Most() => comparison.Options.At switch
+    /// <summary>Returns the size of the budget with its unit, such as "30 rounds".</summary>
+    public string DescribeBudget() => comparison.Options.At switch
     {
         Budget.Bytes => NumberFormat.Bytes(comparison.Most),
         Budget.BytesUp => $"{NumberFormat.Bytes(comparison.Most)} of uploads",
         Budget.Gradients => $"{NumberFormat.Count(Math.Round(comparison.Most))} gradients",
         Budget.Seconds => $"{NumberFormat.Duration(comparison.Most, 3)} of {Quantity.NameTime(comparison.HasRealTime)}",
         _ when HasRoundsPerSeed() => $"{NumberFormat.Count(comparison.Most)} rounds on average",
+        _ when comparison.Most == 1 => "1 round",
         _ => $"{NumberFormat.Count(comparison.Most)} rounds",
     };
 

@@ -9,6 +9,7 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
     /// <summary>All notes, one sentence each.</summary>
     public IEnumerable<StudyNote> All() =>
     [
+        .. UnscoredRounds.Collect(sweep.Comparisons, numbers),
         .. FindingNotes.Collect(sweep.Comparisons),
         .. StudyNote.RankAll(NoteRank.Detail, DescribeUnusedKeys()),
         .. StudyNote.RankAll(NoteRank.Confounded, DescribeUnequalRounds()),
@@ -133,7 +134,9 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
                 var who = sweep.Names.Count > 1 ? $"{arm.Key} uses" : "The other settings use";
                 var cost = budget == Budget.Seconds ? "simulated time" : name;
                 var remedy = sweep.Measure.UsesBudget ? $"; for equal cost, use `compare --at {name}`" : "";
-                yield return $"{who} {times} times the {cost} of {sweep.BaselineTitle}{remedy}.";
+                var hasUnscoredRounds = sweep.Results.Any(result => result.Comparison.OutlastsBudget(result.Arm));
+                var extent = hasUnscoredRounds ? " over whole runs" : "";
+                yield return $"{who} {times} times the {cost} of {sweep.BaselineTitle}{extent}{remedy}.";
             }
 
             double? Cost(ArmResult? result) => result?.Comparison.Spent(result.Arm, budget);

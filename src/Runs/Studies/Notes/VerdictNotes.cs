@@ -38,7 +38,10 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
     {
         if (!comparison.Measure.IsShare || comparison.Arms.Any(arm => arm.Runs[0].Stops))
             return [];
-        return [.. comparison.Arms.Where(arm => comparison.RunsOf(arm).All(Improves)).Select(arm => arm.Name)];
+
+        // More rounds would not be scored for an arm that already outlasts the budget.
+        var scoredToTheEnd = comparison.Arms.Where(arm => !comparison.OutlastsBudget(arm));
+        return [.. scoredToTheEnd.Where(arm => comparison.RunsOf(arm).All(Improves)).Select(arm => arm.Name)];
 
         bool Improves(StudyRun run) => !run.IsDiverged && comparison.MeasureLateGain(run) > NotableGain;
     }
@@ -82,6 +85,8 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
     {
         Arm[] pair = [Baseline, arm];
         List<string> ignored = ["evaluation", "model.cpu_backend", Configuration.Corrections];
+        if (pair.Any(comparison.OutlastsBudget))
+            ignored.Add("rounds");
         ignored.AddRange(pair.SelectMany(one => one.UnusedKeys.Concat(one.Origin?.TunedKeys ?? [])));
         if (pair.Count(one => Configuration.IsDecentralised(one.Runs[0].ExperimentText)) == 1)
             ignored.Add("topology");

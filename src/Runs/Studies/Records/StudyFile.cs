@@ -23,7 +23,7 @@ internal sealed record StudyFile
     /// </summary>
     public const int NewestFormat = 11;
 
-    /// <summary>The last format without notes on unscored rounds, and in which a model that learned nothing can win.</summary>
+    /// <summary>The last format in which a model that learned nothing can win, and a round that lacks a site can be the best.</summary>
     public const int FormatWithoutScoreChecks = 10;
 
     /// <summary>The last format without geometric measures, <see cref="TuningSeeds"/> and a sweep's row of uploads.</summary>
@@ -115,7 +115,8 @@ internal sealed record StudyFile
 
     /// <summary>Whether its stored tables can differ from those that this version makes of the same runs.</summary>
     [JsonIgnore]
-    public bool HasEarlierTables => Format <= (Varied is null ? FormatWithoutTunedColumns : FormatWithoutKindHeadings);
+    public bool HasEarlierTables => Format <= (Varied is null ? FormatWithoutTunedColumns : FormatWithoutKindHeadings)
+        || (Format == FormatWithoutScoreChecks && Measure is not null && Records.Measure.Parse(Measure).Metric.IsOfObjective);
 
     /// <summary>Reads the study of a folder; null where there is none.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>
@@ -284,9 +285,13 @@ internal sealed record StudiedRun(ulong Seed, string Folder, string MetricsSha25
 /// <param name="Result">Its result on validation samples; null if one of its runs has none.</param>
 internal sealed record TrialResult(IReadOnlyDictionary<string, string> Values, double? Result)
 {
-    /// <summary>Whether it has no result although it did not diverge, for example because it missed the target.</summary>
+    /// <summary>Whether it has no result for another reason than divergence or <see cref="LearnedNothing"/>, such as its target.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Missed { get; init; }
+
+    /// <summary>Whether it has no result because a run ended at chance level, which the measure would reward.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LearnedNothing { get; init; }
 }
 
 /// <summary>What a search found for an arm.</summary>

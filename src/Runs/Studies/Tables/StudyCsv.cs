@@ -76,6 +76,7 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
 
     private static string DescribeStatus(TuningResult tuning, TrialResult trial) => trial switch
     {
+        { LearnedNothing: true } => "learned_nothing",
         { Missed: true } => UnusableRuns.Missed,
         { Result: null } => UnusableRuns.Diverged,
         _ => tuning.IsChosen(trial) ? "chosen" : "complete",

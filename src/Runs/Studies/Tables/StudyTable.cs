@@ -74,6 +74,7 @@ internal sealed class StudyTable : IStudyTable
 
     public IReadOnlyList<StudyNote> RankedNotes =>
     [
+        .. UnscoredRounds.Collect([Comparison], _numbers),
         .. from difference in Differences
            select new StudyNote(NoteRank.Detail, difference.Describe(Comparison.Arms)) { Difference = difference.Name },
         .. _notes,
@@ -94,7 +95,9 @@ internal sealed class StudyTable : IStudyTable
         var columns = _columns;
         while (columns.Length > LeastColumns && WidthOf(columns) > TableWidth)
             columns = columns[..^1];
-        var (keys, notes) = Comparison.Rows.Count > 2 ? (KeyTables(), Notes.Skip(Differences.Count)) : ([], Notes);
+        var hasKeyTables = Comparison.Rows.Count > 2;
+        var keys = hasKeyTables ? KeyTables() : [];
+        var notes = RankedNotes.Where(note => !hasKeyTables || note.Difference is null).Select(note => note.Text);
         IEnumerable<string>[] paragraphs =
         [
             Lines(columns), .. new OtherMetrics(Results).ListTables(), .. keys.Select(Lines),

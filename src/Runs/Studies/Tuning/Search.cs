@@ -75,16 +75,18 @@ internal static class Search
     /// <param name="arm">The arm.</param>
     /// <param name="trials">The tuning runs of its distinct candidates, candidate by candidate.</param>
     /// <param name="selected">The metric; null selects the default.</param>
+    /// <param name="format">The study format whose rules apply.</param>
     /// <exception cref="InputException">No candidate has a result.</exception>
-    public static (Candidate Best, TuningResult Tuning) Choose(PlannedArm arm, IReadOnlyList<StudyRun> trials, Measure? selected = null)
+    public static (Candidate Best, TuningResult Tuning) Choose(
+        PlannedArm arm, IReadOnlyList<StudyRun> trials, Measure? selected = null, int format = StudyFile.NewestFormat)
     {
-        var (measure, scores) = ResultsOf(trials, selected);
+        var (measure, scores) = ResultsOf(trials, selected, format);
         var bySeed = scores.Chunk(arm.TuningSeeds);
         double?[] results = [.. bySeed.Select(own => own.Contains(null) ? null : measure?.Average([.. own.OfType<double>()]))];
         var runs = trials.Chunk(arm.TuningSeeds).ToArray();
         int[] finished = [.. Enumerable.Range(0, runs.Length).Where(i => results[i] is not null)];
         if (finished.Length == 0)
-            throw new InputException($"{arm.Setting.Qualify(arm.Name)}: {ExplainFailure(runs, measure)}.");
+            throw new InputException($"{arm.Setting.Qualify(arm.Name)}: {ExplainFailure(runs, measure, format)}.");
 
         // Losses in different units cannot be ranked, so only those in the unit of the file compete, or else those in that of the first.
         var keys = Array.ConvertAll(runs, same => same[0].Keys);
@@ -94,25 +96,31 @@ internal static class Search
         var ranked = finished.ToLookup(i => Comparability.OtherUnit(metric, keys[i], unit));
         var result = measure.Best(ranked[null].Select(i => results[i]!.Value));
         var best = arm.Distinct[ranked[null].First(i => results[i] == result)];
-        var tried = arm.Distinct.Select((one, i) => new TrialResult(one.Values, results[i])
-        {
-            Missed = results[i] is null && !runs[i].Any(run => run.DivergesIn(measure)),
-        });
+        var tried = arm.Distinct.Select((one, i) => DescribeTrial(new(one.Values, results[i]), runs[i], measure, format));
         return (best, new(best.Values, [.. tried])
         {
             Unranked = ranked.Select(group => group.Key).FirstOrDefault(key => key is not null),
         });
     }
 
-    /// <summary>The results of runs in the selected or the default metric; null for a run that diverged or missed the target.</summary>
-    public static (Measure? Measure, double?[] Results) ResultsOf(IReadOnlyList<StudyRun> runs, Measure? selected)
+    /// <summary>
+    /// The results of runs in the selected or the default metric. It is null for a run that diverged, missed the target, or would score
+    /// well by having learned nothing.
+    /// </summary>
+    public static (Measure? Measure, double?[] Results) ResultsOf(
+        IReadOnlyList<StudyRun> runs, Measure? selected, int format = StudyFile.NewestFormat)
     {
         var measure = selected ?? Measure.FirstInCommon(runs);
         UndefinedAuc.RequireInTrials(runs, measure);
-        return (measure, [.. runs.Select(run => measure is null || run.DivergesIn(measure) ? null
-            : new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds).Score(run, runs.Where(IsPeerOf(run)))?.Value)]);
+        return (measure, [.. runs.Select(Score)]);
 
-        static Func<StudyRun, bool> IsPeerOf(StudyRun run) => other => !other.IsDiverged && other.Rounds == run.Rounds;
+        double? Score(StudyRun run)
+        {
+            if (measure is null || run.DivergesIn(measure) || ConstantModels.IsRewarded(measure, format, run))
+                return null;
+            var peers = runs.Where(other => !other.IsDiverged && other.Rounds == run.Rounds);
+            return new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds).Score(run, peers)?.Value;
+        }
     }
 
     /// <summary>The values that were chosen for the tuned arms, as notes below a table.</summary>
@@ -144,12 +152,27 @@ internal static class Search
             yield return $"Fewer values were tried for {string.Join(", ", others)} than for the others.";
     }
 
-    private static string ExplainFailure(StudyRun[][] candidates, Measure? measure)
+    private static TrialResult DescribeTrial(TrialResult trial, StudyRun[] runs, Measure measure, int format)
+    {
+        if (trial.Result is not null || runs.Any(run => run.DivergesIn(measure)))
+            return trial;
+        var hasLearnedNothing = runs.Any(run => ConstantModels.IsRewarded(measure, format, run));
+        return trial with { LearnedNothing = hasLearnedNothing, Missed = !hasLearnedNothing };
+    }
+
+    private static string ExplainFailure(StudyRun[][] candidates, Measure? measure, int format)
     {
         var stable = Array.FindAll(candidates, runs => measure is not null && !runs.Any(run => run.DivergesIn(measure)));
         var hasOneSeed = candidates[0].Length == 1;
         if (stable.Length == 0)
             return $"{(hasOneSeed ? "every tuning run" : "a tuning run of every candidate")} diverged; try smaller learning rates";
+        stable = Array.FindAll(stable, runs => !runs.Any(run => ConstantModels.IsRewarded(measure!, format, run)));
+        if (stable.Length == 0)
+        {
+            return "every tuning candidate diverged or learned nothing, and a constant model has a small "
+                + $"{measure!.Metric.Title}; try smaller learning rates";
+        }
+
         if (measure!.Goal is not { Metric: var metric } goal || stable.Any(runs => runs.Any(run => !run.Curve(metric, goal.Cost).Any())))
             return $"no tuning candidate has a value of {measure.Name}; use another --measure";
         var reached = stable.Select(runs => metric.IsMaximised ? runs.Min(FindBest) : runs.Max(FindBest));

@@ -107,6 +107,57 @@ public sealed class GeometricMeasureTests : IDisposable
     }
 
     [Theory]
+    [InlineData(Norm)]
+    [InlineData("sharpness")]
+    [InlineData("rounds_to:gradient_norm=5")]
+    public void AnArmThatLearnedNothing_HasARatioButNoVerdict_ExceptInAnEarlierStudy(string name)
+    {
+        var options = new ComparisonOptions { Measure = Measure.Parse(name) };
+        var alive = CreateArm("alive", options.Measure.Column, 4, 4.1, 4.2);
+        var dead = CreateArm("dead", options.Measure.Column, 1, 1.1, 1.2);
+        dead = dead with { Runs = [dead.Runs[0], CreateRun(2, options.Measure.Column, [9, 9, 9, 1.1], isAtChance: true), dead.Runs[2]] };
+        IStudyTable[] tables =
+        [
+            Compare(name, alive, dead), Compare(name, dead, alive),
+            new SweepTable(new([Place(alive, "1"), Place(dead, "1")], options)),
+            new SweepTable(new([Place(alive, "1"), Place(dead with { Name = "alive" }, "2")], options)),
+        ];
+
+        Assert.All(tables, table =>
+        {
+            Assert.Equal(("incomparable", "chance-level run"), (table.Results[1].Row.Verdict, table.Results[1].Row.Wording));
+            Assert.Equal((true, null), (table.Results[1].Row.Ratio is not null, table.Results[1].Row.Ratio?.Low));
+        });
+        Assert.Contains("chance-level run", SvgDrawing.ForPrint(tables[0].Figure()));
+        AssertVerifies((StudyTable)tables[0]);
+        Assert.Null(new ArmComparison([alive, dead], options with { Format = 10 }).Rows[1].Obstacle);
+        Assert.Null(new ArmComparison([alive, dead], new()).Rows[1].Obstacle);
+    }
+
+    [Theory]
+    [InlineData(Norm)]
+    [InlineData("sharpness")]
+    [InlineData("rounds_to:gradient_norm=5")]
+    public void Tuning_PassesOverACandidateThatLearnedNothing_ExceptInAnEarlierStudy(string name)
+    {
+        var measure = Measure.Parse(name);
+        var arm = new PlannedArm("a", "a.yaml", [CreateCandidate("3"), CreateCandidate("0.1")]);
+        var dead = CreateRun(1, measure.Column, [1, 1, 1, 1], isAtChance: true);
+        var alive = CreateRun(1, measure.Column, [9, 9, 9, 4]);
+
+        var (best, tuning) = Search.Choose(arm, [dead, alive], measure);
+        var table = Compare(name, new Arm("a", [alive]) { Origin = new(0.05, ["local.learning_rate"]) { Tuning = tuning } });
+
+        Assert.Same(arm.Candidates[1], best);
+        Assert.EndsWith("\na,,learned_nothing,3\na,4,chosen,0.1\n", new StudyCsv(table.Results).ListCandidates());
+        Assert.Same(arm.Candidates[0], Search.Choose(arm, [dead, alive], measure, format: 10).Best);
+        Assert.EndsWith("try smaller learning rates.", Assert.Throws<InputException>(() => Search.Choose(arm, [dead, dead], measure)).Message);
+
+        Candidate CreateCandidate(string rate) => new(
+            new Dictionary<string, string> { ["local.learning_rate"] = rate }, Digits.In(_folder.Path, "fedavg", $"local.learning_rate={rate}"));
+    }
+
+    [Theory]
     [InlineData("epochs_to:0.9", "'epochs' is not a cost")]
     [InlineData("rounds_to:90", "90 is not a valid accuracy")]
     [InlineData("rounds_to:train_loss", "the target must be a number")]
@@ -158,7 +209,8 @@ public sealed class GeometricMeasureTests : IDisposable
     private Arm CreateArm(string name, string column, params double?[] results) =>
         new(name, [.. results.Select((result, i) => CreateRun(i + 1, column, [9, 9, 9, result]))]);
 
-    private StudyRun CreateRun(int seed, string column, double?[] values, string evaluation = "", string objective = "uniform")
+    private StudyRun CreateRun(
+        int seed, string column, double?[] values, string evaluation = "", string objective = "uniform", bool isAtChance = false)
     {
         var run = _folder.Run("a", (ulong)seed, [values[^1] ?? 0], keys: $"evaluation:\n  metrics: [{column}]\n{evaluation}");
         var records = values.Select((value, i) => new RoundRecord
@@ -172,6 +224,8 @@ public sealed class GeometricMeasureTests : IDisposable
             Extra = value is null || (column == "sharpness" && i < values.Length - 1) ? null : new Dictionary<string, double> { [column] = value.Value },
         });
         var manifest = run.Manifest with { Objective = objective, MinClientSamples = 10, MaxClientSamples = 90 };
+        if (isAtChance)
+            manifest = manifest with { Observations = [Starling.Runs.Observations.ChanceLevel.Finding] };
         return StudyRun.From(run.Folder, manifest, run.ExperimentText, [.. records]);
     }
 }
