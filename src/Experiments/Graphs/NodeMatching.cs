@@ -1,12 +1,9 @@
 namespace Starling.Experiments.Graphs;
 
 /// <summary>Pairs the named nodes of a graph file with the clients of the same names.</summary>
-internal static class NodeMatching
+internal static partial class NodeMatching
 {
     public const string ByNames = "names";
-
-    // A client's file may be compressed, as in north.csv.gz.
-    private static readonly string[] _extensions = [".csv", ".tsv", ".txt", ".parquet", ".pq", ".npz", ".json", ".gz", ".bz2"];
 
     public static Option Option { get; } = Option.Choice(
         "match", "position",
@@ -38,21 +35,50 @@ internal static class NodeMatching
             + $"{ListNames(leftClients)}. Give each node the name of one client.");
     }
 
-    /// <summary>Returns a warning if nodes and clients have the same names in different orders, and otherwise null.</summary>
-    public static string? DescribeMismatch(IReadOnlyList<string> nodes, IReadOnlyList<string> clients)
+    /// <summary>Returns a warning if a node has the name of another client than the one that it gets, and otherwise null.</summary>
+    /// <param name="names">The name of each client's node, or null if the nodes are numbered from 0.</param>
+    public static string? DescribeMismatch(IReadOnlyList<string>? names, IReadOnlyList<string> clients)
     {
+        var nodes = names ?? NumberNodes(clients.Count);
         var positions = FindPartners(nodes, clients);
-        if (nodes.Count != clients.Count || positions.Contains(-1))
+        var areAllPaired = nodes.Count == clients.Count && !positions.Contains(-1);
+        var wrong = Enumerable.Range(0, clients.Count).FirstOrDefault(client => positions[client] >= 0 && positions[client] != client, -1);
+
+        // The numbers 0 to N - 1 are positions, even if some clients are called 1 to N.
+        if (wrong < 0 || (names is null && !areAllPaired))
             return null;
-        var wrong = Enumerable.Range(0, clients.Count).FirstOrDefault(client => positions[client] != client, -1);
-        return wrong < 0
-            ? null
-            : $"topology: the nodes have the clients' names in another order, so the client {ParsedGraph.Quote(clients[wrong])} is the "
-                + $"node {ParsedGraph.Quote(nodes[wrong])}; set topology.match: names";
+        var pair = $"the client {ParsedGraph.Quote(clients[wrong])} is the node {ParsedGraph.Quote(nodes[wrong])}";
+        return areAllPaired
+            ? $"topology: the nodes have the clients' names in another order, so {pair}; set topology.match: names"
+            : $"topology: nodes are assigned by position, so {pair} and not {ParsedGraph.Quote(nodes[positions[wrong]])}; give each node "
+                + "the name of one client, and set topology.match: names";
     }
+
+    /// <summary>Whether every client has the name of the node at its position.</summary>
+    public static bool AreInOrder(IReadOnlyList<string> nodes, IReadOnlyList<string> clients) =>
+        FindPartners(nodes, clients).Index().All(partner => partner.Item == partner.Index);
+
+    /// <summary>Whether <c>match: names</c> pairs names that differ in case or leading zeros, which earlier versions reject.</summary>
+    public static bool MatchesLoosely(KindSection? topology, IReadOnlyList<string>? names, IReadOnlyList<string>? clients) =>
+        topology?.Options[Option.Name] is ByNames && clients is not null
+        && FindExactPartners(names ?? NumberNodes(clients.Count), clients).Contains(-1);
 
     // Each node has at most one client, and a client without a node gets -1.
     private static int[] FindPartners(IReadOnlyList<string> nodes, IReadOnlyList<string> clients)
+    {
+        var positions = FindExactPartners(nodes, clients);
+        var leftNodes = Enumerable.Range(0, nodes.Count).Except(positions).ToLookup(node => SimplifyName(nodes[node]));
+        var leftClients = Enumerable.Range(0, clients.Count).Where(client => positions[client] < 0);
+        foreach (var alike in leftClients.ToLookup(client => SimplifyName(clients[client])))
+        {
+            if (alike.ToArray() is [var client] && leftNodes[alike.Key].ToArray() is [var node])
+                positions[client] = node;
+        }
+
+        return positions;
+    }
+
+    private static int[] FindExactPartners(IReadOnlyList<string> nodes, IReadOnlyList<string> clients)
     {
         var free = new Dictionary<string, int>();
         foreach (var (position, name) in nodes.Index())
@@ -64,9 +90,16 @@ internal static class NodeMatching
     {
         if (free.Remove(client, out var position))
             return position;
-        var extension = Array.Find(_extensions, known => client.EndsWith(known, StringComparison.OrdinalIgnoreCase));
-        return extension is null ? -1 : TakeNode(free, client[..^extension.Length]);
+        return Names.FindExtension(client) is { } extension ? TakeNode(free, client[..^extension.Length]) : -1;
     }
 
+    private static string SimplifyName(string name) =>
+        LeadingZeros().Replace(Names.RemoveExtensions(Names.Composed(name)), "").ToLowerInvariant();
+
+    private static string[] NumberNodes(int count) => [.. Enumerable.Range(0, count).Select(node => $"{node}")];
+
     private static string ListNames(string[] names) => names.Length == 0 ? "none" : Names.List(names, "names");
+
+    [GeneratedRegex("(?<![0-9])0+(?=[0-9])")]
+    private static partial Regex LeadingZeros();
 }

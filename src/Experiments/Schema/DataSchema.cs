@@ -29,11 +29,12 @@ internal static class DataSchema
             Augmentation.Key,
             ClientGroups.Key);
 
-        // DataLoader applies it, so the sources of plug-ins get it without listing it.
-        static Option[] Added(Kind source) =>
-            source.Name == ExternalSource.Kind.Name || source.Options.Any(option => option.Name == SourceOptions.LossSamples.Name)
-                ? []
-                : [SourceOptions.LossSamples];
+        // DataLoader applies them, so the sources of plug-ins get them without listing them.
+        static IEnumerable<Option> Added(Kind source)
+        {
+            Option[] keys = source.Name == ExternalSource.Kind.Name ? [] : [DataOrder.Key, SourceOptions.LossSamples];
+            return keys.Where(key => source.Options.All(option => option.Name != key.Name));
+        }
 
         Option WithPartitions(Option option) =>
             option is { Kind: OptionKind.Section, Section: null } ? option with { Section = partitions } : option;

@@ -7,6 +7,17 @@ internal static class Names
 {
     private static readonly string[] _validation = ["validation", "valid", "val", "dev"];
 
+    // A client's file may be compressed, as in north.csv.gz.
+    private static readonly string[] _extensions = [".csv", ".tsv", ".txt", ".parquet", ".pq", ".npz", ".json", ".gz", ".bz2"];
+
+    /// <summary>Returns the last extension of a client that is named after its data file, or null.</summary>
+    public static string? FindExtension(string client) =>
+        Array.Find(_extensions, known => client.EndsWith(known, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Returns the name of a client without the extensions of its data file.</summary>
+    public static string RemoveExtensions(string client) =>
+        FindExtension(client) is { } extension ? RemoveExtensions(client[..^extension.Length]) : client;
+
     /// <summary>The split that a file name suggests: <c>test</c>, <c>validation</c>, or otherwise <c>train</c>.</summary>
     public static string SplitOf(string name)
     {

@@ -20,11 +20,12 @@ internal sealed class ClientTable
     ];
 
     /// <summary>Reads a file with any number of rows.</summary>
+    /// <param name="clientNames">The names of the clients, for the error if the file has a name in place of a number.</param>
     /// <exception cref="InputException">It cannot be read as the format that was said.</exception>
-    public static ClientTable Read(OptionValues options, FileFormat format)
+    public static ClientTable Read(OptionValues options, FileFormat format, IReadOnlyList<string>? clientNames = null)
     {
         var path = options.Text("path");
-        return new(path, options.Text("format") == "csv" ? ReadCsv(path, format) : ReadNpz(path, format));
+        return new(path, options.Text("format") == "csv" ? ReadCsv(path, format, clientNames ?? []) : ReadNpz(path, format));
     }
 
     /// <summary>Reads a file with a row for each client, ascending from 0.</summary>
@@ -32,7 +33,9 @@ internal sealed class ClientTable
     public static ClientTable OfEachClient(OptionValues options, FileFormat format, Population clients)
     {
         var path = options.Text("path");
-        var table = options.Text("format") == "fedscale" ? new(path, FedScaleTraces.ReadSpeeds(path, clients)) : Read(options, format);
+        var table = options.Text("format") == "fedscale"
+            ? new(path, FedScaleTraces.ReadSpeeds(path, clients))
+            : Read(options, format, clients.Names);
         var ids = table.Column("client", min: 0);
         if (ids.Length == clients.Clients && ids.Index().All(id => id.Item == id.Index))
             return table;
@@ -73,7 +76,8 @@ internal sealed class ClientTable
             : throw new InputException($"{path}: the arrays have different lengths; each needs one number per row.");
     }
 
-    private static Dictionary<string, double[]> ReadCsv(string path, FileFormat format) => CsvText.Read(path, text =>
+    private static Dictionary<string, double[]> ReadCsv(
+        string path, FileFormat format, IReadOnlyList<string> clientNames) => CsvText.Read(path, text =>
     {
         var start = CsvStart.Find(text, format.Arrays) ?? throw new InputException(
             $"{path}: the file is empty; its first line must name the columns {string.Join(", ", format.Arrays)}.");
@@ -88,7 +92,11 @@ internal sealed class ClientTable
             {
                 var value = 0.0;
                 if (column < row.Count && numbers.Read(row[column], line, out value) is { } problem)
-                    faults.Add($"{path}, line {line}, column '{name}': {problem}.");
+                {
+                    var explanation = name == "client" ? ExplainClient(row[column].ToString(), clientNames, problem) : problem;
+                    faults.Add($"{path}, line {line}, column '{name}': {explanation}.");
+                }
+
                 values.Add(value);
             }
 
@@ -100,6 +108,13 @@ internal sealed class ClientTable
             ? columns.ToDictionary(column => column.Key, column => column.Value.Values.ToArray())
             : throw new InputException([.. faults.Take(MaxFaults)]);
     });
+
+    private static string ExplainClient(string cell, IReadOnlyList<string> clientNames, string problem)
+    {
+        const string Rule = "clients are given by number";
+        var client = Names.Find([.. clientNames.Select(Names.RemoveExtensions)], Names.RemoveExtensions(cell.Trim()));
+        return client < 0 ? $"{problem}; {Rule}, from 0" : $"{Rule}; write {client} in place of {Names.List([cell], "names")}";
+    }
 
     private static Dictionary<string, (int Column, List<double> Values)> ColumnsOf(
         string path, CsvStart start, FileFormat format, List<string> faults)

@@ -15,7 +15,7 @@ internal sealed class ListedAvailability(Dictionary<int, Timetable> timetables) 
         var path = options.Text("path");
         if (options.Text("format") == "fedscale")
             return new(FedScaleTraces.ReadTimetables(path, clients));
-        var table = ClientTable.Read(options, FileFormat.Availability);
+        var table = ClientTable.Read(options, FileFormat.Availability, clients.Names);
         var (ids, from, to) = (table.Column("client", min: 0), table.Times("from_s"), table.Times("to_s"));
         var periods = table.Has("period_s") ? table.Times("period_s") : new long[ids.Length];
         for (var row = 0; row < ids.Length; row++)

@@ -19,6 +19,10 @@ public static class DataLoader
         var partition = Deal(source, options, task, data, read.Samples.Count + read.DroppedRows);
         var testOwners = task.Partition is null || (areNamed && task.NeedsClientTests) ? data.TestOwners : null;
         var tests = testOwners is null ? null : PartitionTests(testOwners, data.Clients);
+        var names = partition.Names ?? (areNamed && partition.Clients > 0 ? data.ClientNames : null);
+        var hasFixedClients = names is not null || tests is not null || data.Upper is not null;
+        if (DataOrder.Find(source, options) == DataOrder.Random)
+            partition = DataOrder.Shuffle(partition, hasFixedClients, task.Key);
         var encoding = FitEncoding(data, partition, tests, task);
         data = encoding is null ? data : Encode(data, encoding);
         var isRegression = task.Labels == LabelUse.Targets;
@@ -34,7 +38,8 @@ public static class DataLoader
             TableEncoding = encoding,
             WrittenColumns = data.Table?.WrittenNames,
             HasLaterLayout = data.Table is { HasLaterLayout: true },
-            ClientNames = partition.Names ?? (areNamed && partition.Clients > 0 ? data.ClientNames : null),
+            ClientNames = names,
+            HasFixedClients = hasFixedClients,
             NeedsLaterReader = data.NeedsLaterReader,
             AmbiguousColumns = read.AmbiguousColumns,
             HasTestFilesInPath = read.HeldOut is { Found.Count: > 0 },

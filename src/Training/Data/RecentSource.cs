@@ -15,7 +15,10 @@ internal sealed class RecentSource
     ];
 
     private static readonly string[] _dealing =
-        [SourceOptions.TestFraction.Name, SourceOptions.LossSamples.Name, .. SourceOptions.Dealt.Select(option => option.Name)];
+    [
+        SourceOptions.TestFraction.Name, SourceOptions.LossSamples.Name, DataOrder.Key.Name,
+        .. SourceOptions.Dealt.Select(option => option.Name),
+    ];
 
     private readonly Lock _lock = new();
     private Key? _key;

@@ -108,6 +108,10 @@ public sealed class ClientPartition
         return (new(kept), left);
     }
 
+    /// <summary>Gives client i the samples of client <c>shards[i]</c>. Each sample keeps its transformation.</summary>
+    internal ClientPartition Reorder(int[] shards) =>
+        new(new ReorderedHoldings(_holdings, shards)) { Change = Change, Conversions = Conversions };
+
     /// <summary>Keeps every n-th sample of each client, where n is <paramref name="every"/>.</summary>
     internal ClientPartition Thinned(int every, bool isStratified) =>
         every == 1 ? this : new(new ThinnedHoldings(_holdings, every, isStratified));

@@ -41,6 +41,19 @@ public sealed class TestBedTests(SiteFixture sites) : SiteProject(sites)
     }
 
     [Fact(Timeout = 120_000)]
+    public async Task ShuffledShards_ReachTheDevicesThatTrainOnThemInTheSimulation()
+    {
+        const string Setting = "algorithm: { name: fedau }\nparticipation: { kind: bernoulli, probabilities: [1, 1, 0.5] }";
+        var yaml = WriteTestBed(Setting, $"{Data}, order: random");
+        var id = await Sites.Submit(yaml);
+
+        var ends = await Task.WhenAll(Enumerable.Range(0, 3).Select(client => SiteFixture.Join(CreateDevice(id, client))));
+
+        Assert.Equal([Digits.InProcess(yaml).FinalHash], ends.Select(end => end.Message).Distinct());
+        Assert.NotEqual(Digits.InProcess(WriteTestBed(Setting)).FinalHash, ends[0].Message);
+    }
+
+    [Fact(Timeout = 120_000)]
     public async Task Seconds_AreComparedOnlyAmongRealRuns()
     {
         var id = await Sites.Submit(WriteTestBed(FedAvg));

@@ -13,7 +13,7 @@ namespace Starling.Experiments.Compatibility.Submissions;
 internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, bool hasGpuWorkers = false)
 {
     /// <summary>The newest version that this build reads. Raise it, and add a row, if an earlier silo could misread a feature.</summary>
-    public const int Newest = 28;
+    public const int Newest = 29;
 
     /// <summary>The first version that has <see cref="Rule.Float32Metrics"/>.</summary>
     public const int Float32Metrics = 23;
@@ -89,6 +89,8 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
         (26, _experiment.ListUploadMetrics().Length > 0),
         (27, _experiment.ListLandscapeMetrics().Length > 0),
         (28, SetsAny("output.best") || _experiment.Topology?.Options[NodeMatching.Option.Name] is NodeMatching.ByNames),
+        (29, ClientOrder.FindDataOrder(_experiment) is not null),
+        (29, NodeMatching.MatchesLoosely(_experiment.Topology, setup.NodeNames, setup.Data.ClientNames)),
     ];
 
     private bool SetsAny(params string[] keys) => ExperimentFacts.Collect(_experiment).Keys.Overlaps(keys);

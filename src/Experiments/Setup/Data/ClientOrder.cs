@@ -1,11 +1,42 @@
 namespace Starling.Experiments.Setup.Data;
 
 /// <summary>
-/// The order in which widths and groups are assigned to clients in turn. It is shuffled if a client's data also follows from its index,
-/// because the two would otherwise coincide with every seed.
+/// What follows from a client's index. If both its data and another property do, the two coincide with every seed. Widths and groups are
+/// then shuffled, and the other keys get a warning.
 /// </summary>
 internal static class ClientOrder
 {
+    /// <summary>The key of the graph among the <see cref="ListReaders"/>.</summary>
+    public const string Graph = "topology";
+
+    /// <summary>Returns the first of <see cref="ListReaders"/>, or null if there is none.</summary>
+    public static string? FindReader(Experiment experiment) => ListReaders(experiment).FirstOrDefault();
+
+    /// <summary>Returns the dotted keys that treat clients by their index. Those of the section <c>data</c> do not count.</summary>
+    public static IEnumerable<string> ListReaders(Experiment experiment)
+    {
+        if (IndexReaders.HasSeveralEdgeServers(experiment))
+            yield return "hierarchy";
+        if (IndexReaders.IsGraphByIndex(experiment))
+            yield return Graph;
+        foreach (var key in IndexReaders.ListTables(experiment))
+            yield return key;
+        if (experiment.Attack is { } attack)
+            yield return attack.Clients is null ? "attack.count" : "attack.clients";
+        if (IndexReaders.FindArrivalKey(experiment) is { } arrival)
+            yield return arrival;
+        if (IndexReaders.FillsBuffersByIndex(experiment))
+            yield return "schedule.size";
+    }
+
+    /// <summary>Returns the value of <c>data.order</c>, or null if it is not set.</summary>
+    public static string? FindDataOrder(Experiment experiment) =>
+        DataOrder.Find(experiment.Catalogue.Sources.Named(experiment.Data.Source), experiment.Data.Options);
+
+    /// <summary>Whether a rule of Starling derives a client's data from its index, unless <c>data.order</c> shuffles it.</summary>
+    public static bool IsDataByIndex(Experiment experiment) =>
+        IsPartitionByIndex(experiment) || experiment.Data.Groups is not null || HasCubeClients(experiment.Data);
+
     /// <summary>Whether the groups need a shuffled order.</summary>
     public static bool AreGroupsConfounded(Experiment experiment) => experiment.Data.Groups is not null && IsPartitionByIndex(experiment);
 
@@ -15,7 +46,9 @@ internal static class ClientOrder
 
     /// <summary>Returns each client's position in the order for groups, shape (N), or null if it is the client's index.</summary>
     public static int[]? ShuffleForGroups(Experiment experiment, int clients) =>
-        AreGroupsConfounded(experiment) && experiment.Rules.Has(Rule.ShuffledGroups) ? Draw(experiment, clients, Purpose.Groups) : null;
+        FindDataOrder(experiment) == DataOrder.Random || (AreGroupsConfounded(experiment) && experiment.Rules.Has(Rule.ShuffledGroups))
+            ? Draw(experiment, clients, Purpose.Groups)
+            : null;
 
     /// <summary>Returns each client's position in the order for widths, shape (N), or null if it is the client's index.</summary>
     public static int[]? ShuffleForWidths(Experiment experiment, int clients) =>
@@ -25,6 +58,9 @@ internal static class ClientOrder
 
     private static bool IsPartitionByIndex(Experiment experiment) =>
         experiment.Data.Partition?.Kind is { } kind && (kind == PathologicalPartition.Kind.Name || kind == FeatureNoisePartition.Kind.Name);
+
+    private static bool HasCubeClients(DataSection data) =>
+        data.Partition is null && data.Source == SyntheticSource.Kind.Name && data.Options.Section("synthetic")?["kind"] is "fcube";
 
     private static int[] Draw(Experiment experiment, int clients, Purpose purpose) =>
         new RandomKey(experiment.Seed).Stream(purpose).NextPermutation(clients);

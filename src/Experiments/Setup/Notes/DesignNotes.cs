@@ -57,10 +57,7 @@ internal static class DesignNotes
         if (setup is not { Experiment.Topology: { } topology, Data.ClientNames: { } clients })
             return null;
         var kind = setup.Experiment.Catalogue.Topologies.Named(topology.Kind);
-        if (!kind.Options.Contains(NodeMatching.Option))
-            return null;
-        var nodes = setup.NodeNames ?? [.. Enumerable.Range(0, setup.Clients).Select(node => $"{node}")];
-        return NodeMatching.DescribeMismatch(nodes, clients);
+        return kind.Options.Contains(NodeMatching.Option) ? NodeMatching.DescribeMismatch(setup.NodeNames, clients) : null;
     }
 
     private static string? CheckCloud(RunSetup setup) =>

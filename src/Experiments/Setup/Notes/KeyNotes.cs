@@ -8,7 +8,7 @@ internal static class KeyNotes
     public static IEnumerable<string> Collect(RunSetup setup)
     {
         var (experiment, schedule) = (setup.Experiment, setup.Experiment.Schedule);
-        foreach (var note in PlugInNotes.Notes(setup).Concat(DesignNotes.Collect(setup)))
+        foreach (var note in PlugInNotes.Notes(setup).Concat(DesignNotes.Collect(setup)).Concat(OrderNotes.Collect(setup)))
             yield return note;
         if (schedule is { Kind: "rounds" } && schedule.Options.IntegerOrNull("wait_for") is { } wanted
             && RoundSizes.MostUpdates(setup) is var updates && wanted > updates)

@@ -12,6 +12,7 @@ internal static class SetupFindings
         .. RunFinding.CreateAll(Severities.Misleading, "design", DesignNotes.Collect(setup)),
         .. RunFinding.CreateAll(Severities.Misleading, Topics.UnusedModel, KeyNotes.DescribeEvaluatedModel(setup)),
         .. RunFinding.CreateAll(Severities.Misleading, Topics.PlugIn, setup.Architecture.Findings),
+        .. RunFinding.CreateAll(Severities.Warning, OrderNotes.Topic, OrderNotes.Collect(setup)),
         .. RunFinding.CreateAll(Severities.Warning, Topics.Overrides, setup.Experiment.OverrideEffects.Notes),
         .. setup.Resumed?.ListFindings().Where(finding => finding.Topic == Topics.Overrides) ?? [],
         .. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, PlugInChecks.ListNotes(setup.Experiment)),

@@ -31,7 +31,7 @@ internal static class Comparability
     private static readonly string[] _trainingDataKeys =
     [
         "data.clients", "data.partition", "data.train_samples", "data.normalise", "data.augment", "data.stride", "data.loss_samples",
-        "data.external_clients", "data.sha256",
+        "data.external_clients", "data.sha256", "data.order",
     ];
 
     /// <summary>The keys that define the problem, differ between experiments, and were tuned by themselves or with their section.</summary>

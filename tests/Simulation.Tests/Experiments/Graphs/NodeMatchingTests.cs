@@ -1,3 +1,5 @@
+using Starling.Experiments.Compatibility.Submissions;
+
 namespace Starling.Simulation.Tests.Experiments.Graphs;
 
 /// <summary>A star around north, whose clients are the files east.csv, north.csv, south.csv and west.csv.</summary>
@@ -45,13 +47,46 @@ public sealed class NodeMatchingTests : IDisposable
         Assert.NotEqual(numbered, Train(Describe(algorithm, WriteStar("graphml", "north", "south", "east", "west"), "position")));
     }
 
+    [Theory]
+    [InlineData("north,West\nnorth,east\nnorth,south\n", "the client 'east.csv' is the node 'West'; set topology.match: names")]
+    [InlineData("north,east\nnorth,south\nnorth,centre\n", "the client 'east.csv' is the node 'centre' and not 'east'; give each node")]
+    public void ByPosition_ANodeWithAnotherClientsName_IsMisleading(string edges, string text)
+    {
+        var setup = Simulator.Load(Describe("dfedsam", _folder.Write("a.edges", edges), "position"));
+
+        Assert.Contains(text, Assert.Single(DesignNotes.Collect(setup)));
+    }
+
+    [Fact]
+    public void ByNames_IgnoresCase_AndThenNeedsALaterServer()
+    {
+        var exact = Describe("dfedsam", WriteStar("graphml", "west", "north", "south", "east"), "names");
+        var loose = Describe("dfedsam", _folder.Write("a.edges", "north,West\nnorth,EAST\nnorth,south\n"), "names");
+
+        Assert.Equal(Train(exact), Train(loose));
+        Assert.Equal(28, new SubmissionVersions(Simulator.Load(exact)).Choose());
+        Assert.Equal(29, new SubmissionVersions(Simulator.Load(loose)).Choose());
+    }
+
+    [Fact]
+    public void ByNames_IgnoresLeadingZerosAndCase_OnlyIfOnePartnerIsLeft()
+    {
+        Assert.Equal([1, 2, 0], NodeMatching.MatchNames("g", ["100", "7", "10"], ["007.csv", "010.csv", "100.csv"], 3));
+        Assert.Equal([1, 0], NodeMatching.MatchNames("g", ["a", "A"], ["A.csv", "a.csv"], 2));
+        Assert.Throws<InputException>(() => NodeMatching.MatchNames("g", ["ab", "AB"], ["Ab.csv", "aB.csv"], 2));
+    }
+
+    [Fact]
+    public void NodesFromZero_AreNotTakenForClientsThatAreCalledOneToN() =>
+        Assert.Null(NodeMatching.DescribeMismatch(names: null, ["1", "2", "3"]));
+
     [Fact]
     public void ANameWithoutAPartner_ListsBothSides()
     {
         var error = Assert.Throws<InputException>(
-            () => Simulator.Load(Describe("dfedavg", WriteStar("graphml", "north", "South", "east", "centre", "west"), "names")));
+            () => Simulator.Load(Describe("dfedavg", WriteStar("graphml", "north", "Sud", "east", "centre", "west"), "names")));
 
-        Assert.Contains("Nodes: 'South', 'centre'. Clients: 'south.csv'.", error.Message);
+        Assert.Contains("Nodes: 'Sud', 'centre'. Clients: 'south.csv'.", error.Message);
     }
 
     [Fact]
