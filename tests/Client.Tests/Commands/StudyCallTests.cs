@@ -12,8 +12,8 @@ public sealed class StudyCallTests : IDisposable
         _folder.Write("base.yaml", """
             rounds: 4
             data: { source: digits, clients: 4, train_samples: 300, partition: { kind: dirichlet-per-client, alpha: 1 } }
-            model: { kind: mlp, hidden: [16] }
-            local: { steps: 3, batch_size: 16, learning_rate: 0.3 }
+            model: { kind: mlp, hidden: [4] }
+            local: { steps: 3, batch_size: 16, learning_rate: 0.1 }
             algorithm: { name: fedavg }
             """),
     ];
@@ -25,10 +25,12 @@ public sealed class StudyCallTests : IDisposable
     [InlineData("gradient_norm")]
     public async Task TheRows_AreThoseOfTheCommandsTable_AndASecondCallKeepsTheRuns(string? measure)
     {
-        string[] sets = ["evaluation.metrics=[gradient_norm]"];
+        // A run at chance level would get no interval for its gradient norm.
+        string[] sets = ["evaluation.metrics=[gradient_norm]", "model={ kind: linear }", "local.steps=10"];
         var (code, _, error) = await Captured.RunAsync(
         [
-            "run", .. Files, "--seeds", "3", "--vary", "algorithm.name=fedavg,fedspeed", "--vary", "data.partition.alpha=0.1,1", "--set", .. sets,
+            "run", .. Files, "--seeds", "3", "--vary", "algorithm.name=fedavg,fedspeed", "--vary", "data.partition.alpha=0.1,1",
+            .. sets.SelectMany(set => new[] { "--set", set }),
             .. measure is null ? (string[])[] : ["--measure", measure], "--out", _folder["command"],
         ]);
         Assert.True(code == ExitCode.Done, error);
