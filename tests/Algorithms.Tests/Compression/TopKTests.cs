@@ -53,6 +53,21 @@ public sealed class TopKTests
         Assert.Throws<CodecException>(() => Open(bytes));
     }
 
+    [Theory]
+    [InlineData("fraction", 0.1, 2)]
+    [InlineData("k", 17, 17)]
+    public void OfSeventeenValues_AFractionIsRounded_AndAllMayBeKept(string option, object value, int expected) =>
+        Assert.Equal(expected, Kept.Count(TopK.Kind.Values((option, value)), new ParameterLayout().Add("0.weight", 17), "top_k").K);
+
+    // The weight keeps 1 of 10 values, and the bias 1 of 2.
+    [Fact]
+    public void PerTensor_TheContractionIsTheSmallestShare()
+    {
+        var model = new ParameterLayout().Add("0.weight", 10).Add("0.bias", 2);
+
+        Assert.Equal(0.1, TopK.Kind.Create(TopK.Kind.Values(("fraction", 0.1), ("tensors", "per_tensor")), model).Contraction(12));
+    }
+
     private static Vector Open(byte[] bytes) => ((ICompressor)new TopK(2)).Open(Wire.Received(bytes), Vector.Zeros(4), Wire.Key);
 
     private static int[] Indices(byte[] bytes) =>

@@ -99,6 +99,17 @@ public sealed class FedAuTests
         Assert.True(Quadratics.Distance(MeanIterate("fedavg", clients, p, ("weighting", "uniform")), optimum) > 1);
     }
 
+    // The gradient at 0 is (−4, −8), so a step of 0.25 gives Δ = (1, 2). The first weight is 1.
+    [Fact]
+    public void TheServersLearningRate_ScalesTheUpdate()
+    {
+        var client = Quadratic.Diagonal([1, 1], [4, 8]);
+
+        var run = new FederatedRun("fedau", Hosts.Dense(Hosts.Steps(1, 0.25)), [client], ("server_learning_rate", 2.0)).Full(1);
+
+        Assert.True(Quadratics.Distance(run.X, [2, 4]) < 1e-5);
+    }
+
     /// <summary>The weights at the participations of one client whose update is 1.</summary>
     private static double[] Weights(bool[] trace, int? cutoff)
     {

@@ -125,6 +125,18 @@ public sealed class FedSpeedTests
         Assert.True(Quadratics.Distance(Clipped(1, "official"), ToDouble(Clipped(1, "loss_gradient"))) > 1e-3);
     }
 
+    // A step of 0.25 gives Δ = (1, 2). The client sends top-1 of Δ + h⁺ = (2, 4), and its dual is half of what it has sent.
+    [Fact]
+    public void WithTheParticipantsDuals_ADualGrowsByTheCompressedUpdate()
+    {
+        var settings = Hosts.Dense(Hosts.Steps(1, 0.25)) with { Up = new(new TopK(1), false) };
+
+        var run = new FederatedRun("fedspeed", settings, [Quadratic.Diagonal([1, 1], [4, 8])], ("rho", 0.0), ("dual_average", "active")).Full(1);
+
+        Assert.True(Quadratics.Distance(run.X, [0, 4]) < 1e-5);
+        Assert.True(Quadratics.Distance(run.ClientVector(0), [0, 2]) < 1e-5);
+    }
+
     private static float[] Clipped(double norm, string clip) =>
         new FederatedRun("fedspeed", Hosts.Dense(Hosts.Steps(5, 0.1) with { ClipNorm = norm }), _clients, ("clip", clip)).Full(10).X;
 

@@ -30,4 +30,12 @@ public sealed class MixingMatrixTests
         Assert.True(report.Symmetric && report.Fixed);
         Assert.Null(report.Note);
     }
+
+    [Fact]
+    public void Degrees_OfAStarWhoseHubOnlySends_Differ()
+    {
+        var w = new MixingMatrix([[new(0, 1)], [new(0, 0.5f), new(1, 0.5f)], [new(0, 0.5f), new(2, 0.5f)]]);
+
+        Assert.Equal((0, 2, 1, 0), (w.InDegree(0), w.OutDegree(0), w.InDegree(1), w.OutDegree(1)));
+    }
 }

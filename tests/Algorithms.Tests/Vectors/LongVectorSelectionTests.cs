@@ -33,6 +33,24 @@ public sealed class LongVectorSelectionTests
         }
     }
 
+    // All 4,096 sampled values are 2, so the bracket has only them. Of the others, 1,000 are 3 and the rest are 1.
+    [Theory]
+    [InlineData(1000, 1000 * 3)]
+    [InlineData(1001, (1000 * 3) + 2)]
+    [InlineData(5096, (1000 * 3) + (4096 * 2))]
+    [InlineData(5097, (1000 * 3) + (4096 * 2) + 1)]
+    public void TheKthValue_IsFoundOnBothSidesOfEachEndOfTheBracket(int k, float sum)
+    {
+        var values = new float[Length];
+        Array.Fill(values, 1);
+        for (var i = 0; i < 4096; i++)
+            values[Selection.FindSamplePosition(i, Length)] = 2;
+        foreach (var i in Enumerable.Range(0, Length).Where(i => values[i] == 1).Take(1000))
+            values[i] = 3;
+
+        Assert.Equal(sum, Vector.Of(values).KeepLargest(k).ToArray().Sum());
+    }
+
     private static float[] DrawValues(string kind)
     {
         var random = new RandomKey(5).Stream(Purpose.Synthetic);

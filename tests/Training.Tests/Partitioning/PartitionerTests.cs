@@ -134,6 +134,62 @@ public sealed class PartitionerTests
         Assert.Equal((10, 10, 2000), (sizes[0], sizes[50], sizes.Sum()));
     }
 
+    // Hsu et al. 2019: client j gets the share q_j of a class, with one q from Dir(α) for each class.
+    [Fact]
+    public void Dirichlet_GivesTheSharesOfItsPaper_InRandomOrder()
+    {
+        var partition = Deal(Given.Partition(DirichletPartition.Kind, ("alpha", 2.0)), Labels(1000), 4, 3);
+        var shares = ReplayDraws(3, 2, Labels(1000), 4)[0];
+
+        for (var label = 0; label < Classes; label++)
+            Assert.All(shares[label].Index(), q => Assert.Equal(q.Item * 200, ListPositions(q.Index, label).Length, 1.0));
+        var positions = ListPositions(client: 0, label: 0);
+        Assert.NotEqual(Enumerable.Range(positions[0], positions.Length), positions);
+
+        int[] ListPositions(int client, int label) =>
+            [.. partition.Samples(client).ToArray().Where(sample => sample % Classes == label).Select(sample => sample / Classes)];
+    }
+
+    // The running sums are 1.67, 3.33 and 5.
+    [Fact]
+    public void Shares_AreCutAtTheRoundedRunningSums() => Assert.Equal([2, 1, 2], Shares.Cut([1, 1, 1], 5));
+
+    [Fact]
+    public void Dirichlet_TakesTheFirstDrawThatMeetsTheMinimum()
+    {
+        var seed = (ulong)Enumerable.Range(0, 100).First(one => CountSizes((ulong)one, 0).Min() < CountSizes((ulong)one, 1).Min());
+        var second = CountSizes(seed, 1);
+
+        var partition = Deal(Given.Partition(DirichletPartition.Kind, ("alpha", 1.0), ("min_samples", second.Min())), Labels(1000), 4, seed);
+
+        Assert.Equal(second, Enumerable.Range(0, 4).Select(partition.Count));
+
+        static int[] CountSizes(ulong seed, int draw)
+        {
+            var classes = ReplayDraws(seed, 1, Labels(1000), 4)[draw].Select(shares => Shares.Cut(shares, 200)).ToArray();
+            return [.. Enumerable.Range(0, 4).Select(client => classes.Sum(sizes => sizes[client]))];
+        }
+    }
+
+    // With so small an alpha, each of the two classes goes to one client, and two clients are empty. They get the last samples of the
+    // largest client, in ascending order. A minimum of 0 counts as 1.
+    [Theory]
+    [InlineData(2, "0 1 2|3 4 5|8 9|6 7")]
+    [InlineData(0, "0 1 2|3 4 5 6 7|9|8")]
+    public void Dirichlet_TopsUpFromTheLargestClient(int minimum, string expected)
+    {
+        int[] labels = [0, 0, 0, 1, 1, 1, 1, 1, 1, 1];
+        var seed = (ulong)Enumerable.Range(0, 100).First(one => FindOwners((ulong)one).Distinct().Count() == 2);
+        var kind = Given.Partition(DirichletPartition.Kind, ("alpha", 1e-6), ("min_samples", minimum));
+
+        var partition = kind(new(labels.Length, labels, 2, 4, new RandomKey(seed)));
+
+        var clients = FindOwners(seed).Union([0, 1, 2, 3]);
+        Assert.Equal(expected, string.Join('|', clients.Select(client => string.Join(' ', partition.Samples(client).ToArray()))));
+
+        int[] FindOwners(ulong seed) => [.. ReplayDraws(seed, 1e-6, labels, 4)[^1].Select(shares => Array.IndexOf(shares, shares.Max()))];
+    }
+
     [Fact]
     public void MillionClients_AreDealtOut()
     {
@@ -150,6 +206,16 @@ public sealed class PartitionerTests
         var partition = Deal(kind, labels, 20, 5);
         return Enumerable.Range(0, 20).Average(i => Enumerable.Range(0, Classes)
             .Sum(c => Math.Abs((partition.Samples(i).ToArray().Count(s => labels[s] == c) / (double)partition.Count(i)) - (1.0 / Classes))) / 2);
+    }
+
+    /// <summary>The shares of the ten draws of <c>dirichlet</c>, shape (draws, classes, clients). They follow the shuffles.</summary>
+    private static double[][][] ReplayDraws(ulong seed, double alpha, int[] labels, int clients)
+    {
+        var random = new RandomKey(seed).Stream(Purpose.Partition);
+        int[][] classes = [.. labels.GroupBy(label => label, (_, same) => same.ToArray())];
+        foreach (var samples in classes)
+            random.Shuffle<int>(samples);
+        return [.. Enumerable.Range(0, 10).Select(_ => Array.ConvertAll(classes, _ => random.NextDirichlet(alpha, clients)))];
     }
 
     private static int[] Labels(int count) => [.. Enumerable.Range(0, count).Select(i => i % Classes)];

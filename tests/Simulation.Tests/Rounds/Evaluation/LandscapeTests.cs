@@ -98,6 +98,16 @@ public sealed class LandscapeTests : IDisposable
     public void ASubmission_NeedsVersion27() =>
         Assert.Equal(27, new SubmissionVersions(ExperimentSetup.Load(Sample.Load("evaluation.metrics=[gradient_norm]"))).Choose());
 
+    // The start is almost the eigenvector of 1, so the first estimates hardly move. Its part along the eigenvector of 1.1 is 1e-5.
+    [Fact]
+    public void Lanczos_DoesNotStopOnAnEarlyPlateau()
+    {
+        var diagonal = Vector.Of([1.1f, 1, .. Enumerable.Range(0, 100).Select(i => -1 + (0.019f * i))]);
+        var start = Vector.Of([1e-5f, 1, .. Enumerable.Repeat(1e-3f, 100)]);
+
+        Assert.Equal(1.1, Lanczos.FindLargestEigenvalue(direction => diagonal * direction, start)!.Value, tolerance: 0.01);
+    }
+
     // The operator is diagonal, and its entries are the values of a function from 0 to 1.
     private static double? FindLargest(Func<float, float> spectrum)
     {

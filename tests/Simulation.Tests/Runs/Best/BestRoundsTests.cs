@@ -128,6 +128,19 @@ public sealed class BestRoundsTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
     }
 
+    [Theory]
+    [InlineData(double.NaN)]
+    [InlineData(double.NegativeInfinity)]
+    [InlineData(0.5)]
+    public void ALossThatIsNotFinite_OrEqual_IsNotTheBest(double loss)
+    {
+        var setup = ExperimentSetup.Load(Digits.Of("fedavg", "output.best=test_loss"));
+
+        var rounds = Starling.Runs.Best.BestRounds.Create(setup, [new() { Round = 1, TestLoss = 0.5 }, new() { Round = 2, TestLoss = loss }]);
+
+        Assert.Equal(1, rounds!.Stored!.Round);
+    }
+
     private static float[] Flatten(IReadOnlyList<Starling.Training.Formats.SafeTensor> tensors) =>
         [.. tensors.SelectMany(tensor => tensor.Data.ToArray())];
 

@@ -196,6 +196,28 @@ public sealed class GeometricMeasureTests : IDisposable
         Assert.InRange(last.X + (FigureFont.WidthOf(last.Text) / 2), figure.Width - 5, figure.Width);
     }
 
+    // The logarithms to the base 2 are 0, 1 and 2, whose deviation is 1.
+    [Fact]
+    public void TheDeviation_IsAFactor() => Assert.Equal(2, Compare(Norm, CreateArm("a", Norm, 1, 2, 4)).Comparison.Rows[0].Deviation, 12);
+
+    [Fact]
+    public void AQuarterWithOneZero_IsZero() =>
+        Assert.Equal("zero", Compare(Norm, new Arm("a", [CreateRun(1, Norm, [9, 9, 9, 9, 9, 9, 0, 4])])).Comparison.Rows[0].Unusable?.Cause);
+
+    [Fact]
+    public void ALossThatEqualsTheTarget_ReachesIt() =>
+        Assert.Equal([2], Compare("rounds_to:train_loss=0.5", new Arm("a", [_folder.Run("a", 1, [0.25, 0.5, 0.75])])).Comparison.Rows[0].Results!);
+
+    [Fact]
+    public void ARunsLastRound_Counts_AlthoughALongerArmSkipsIt()
+    {
+        const string Keys = "evaluation:\n  every: 2\n";
+        Arm shorter = new("a", [_folder.Run("a", 1, [double.NaN, 0.6, 0.9], keys: Keys)]);
+        Arm longer = new("b", [_folder.Run("b", 1, [double.NaN, 0.6, double.NaN, 0.9], keys: Keys)]);
+
+        Assert.Equal([3], Compare("rounds_to:0.9", shorter, longer).Comparison.Rows[0].Results!);
+    }
+
     private static StudyTable Compare(string measure, params Arm[] arms) => new(new(arms, new() { Measure = Measure.Parse(measure) }));
 
     private static Arm Place(Arm arm, string value) => arm with { Setting = new(new Dictionary<string, string> { ["network"] = value }) };

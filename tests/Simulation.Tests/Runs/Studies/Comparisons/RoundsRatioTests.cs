@@ -62,6 +62,18 @@ public sealed class RoundsRatioTests : IDisposable
         Assert.Equal("15.3 (13.4 to 17.4)", table.Sweep.SelectDrawn().Results[1].Row.Ratio!.ToString());
     }
 
+    // At the level 0.05/2, t is 6.205, so the logarithms are 2.7258 ± 0.1888.
+    [Fact]
+    public void AnArmThatMissesTheTarget_StillCountsInHolmsFamily_AndAsTheBaselineLeavesNoRatio()
+    {
+        var missing = CreateArm("missing", 20, 30);
+        missing = missing with { Runs = [.. missing.Runs, CreateRun(3, 40, last: 0.5)] };
+        Arm[] arms = [CreateArm("fedavg", 40, 36, 42), CreateArm("fedsgd", 580, 580, 640), missing];
+
+        Assert.Equal("15.3 (12.6 to 18.4)", new ArmComparison(arms, new()).Rows[1].RoundsRatio!.ToString());
+        Assert.All(new ArmComparison(arms, new() { Baseline = "missing" }).Rows, row => Assert.Null(row.RoundsRatio));
+    }
+
     private Arm CreateArm(string name, params int[] rounds) => new(name, [.. rounds.Select((count, i) => CreateRun(i + 1, count, 0.98))]);
 
     private StudyRun CreateRun(int seed, int rounds, double last) => _folder.Run(

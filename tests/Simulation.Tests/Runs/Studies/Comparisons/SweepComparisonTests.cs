@@ -187,6 +187,32 @@ public sealed class SweepComparisonTests : IDisposable
         Assert.Equal((name, isMaximised ? "better" : "worse"), (measure.Name, row.Verdict));
     }
 
+    [Fact]
+    public void ADivergedArm_StillCountsInHolmsFamily()
+    {
+        Arm[] arms = [.. Pair("1", 0.1), Arm("c", "1", _base, change: manifest => manifest with { Status = "diverged" })];
+
+        Assert.Equal(0.05 / 2, new ArmComparison(arms, new()).Rows[1].Difference!.Alpha);
+        Assert.Equal(0.05 / 2, new SweepComparison(arms, new()).Results[1].Row.Difference!.Alpha);
+    }
+
+    [Fact]
+    public void AfterSeedsWereAdded_TheLevelIsOnePerCent()
+    {
+        Arm[] arms = [.. Pair("1", 0.1).Select(arm => arm with { Origin = new(StudyFile.LaterLevel, []) })];
+
+        Assert.Equal(0.01, new SweepComparison(arms, new()).Results[1].Row.Difference!.Alpha);
+    }
+
+    // Each round takes 10 s, and only the fourth reaches the target.
+    [Fact]
+    public void TheSecondsToTheTarget_EndWithTheRoundThatReachesIt()
+    {
+        var arm = Arm("a", "1", [0.5], secondsPerRound: 10);
+
+        Assert.Equal(40, new SweepComparison([arm], new() { Target = 0.5 }).Results[0].Row.SecondsToTarget);
+    }
+
     private static double[] Shifted(double by) => [.. _base.Zip(_noise, (result, noise) => result + by + noise)];
 
     private static Arm[] Pair(string alpha, double difference) => [Arm("a", alpha, _base), Arm("b", alpha, Shifted(difference))];
@@ -194,7 +220,7 @@ public sealed class SweepComparisonTests : IDisposable
     // The last quarter of each run has its result, as the accuracy and in an extra column.
     private static Arm Arm(
         string name, string value, double[] results, string key = Alpha, int rounds = 4, long bytes = 100, string? extra = null,
-        Func<Manifest, Manifest>? change = null)
+        Func<Manifest, Manifest>? change = null, int? secondsPerRound = null)
     {
         var runs = results.Select((result, seed) =>
         {
@@ -216,6 +242,7 @@ public sealed class SweepComparisonTests : IDisposable
                 TestAccuracy = 4 * round > 3 * rounds ? result : 0.1,
                 BytesUp = bytes,
                 BytesDown = 0,
+                SimulatedSeconds = round * secondsPerRound,
                 StateHash = "hash",
                 Extra = extra is null ? null : new Dictionary<string, double> { [extra] = result },
             });

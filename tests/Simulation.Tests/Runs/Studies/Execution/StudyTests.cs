@@ -181,6 +181,44 @@ public sealed class StudyTests : IDisposable
         Assert.Equal("scaffold, seed 3: it is recorded as diverged, but it does not diverge.", Assert.Single(edited.Differing));
     }
 
+    [Fact]
+    public async Task EachTuningSeed_IsAnotherSeed_AndNarrowsTheMarginOfATie()
+    {
+        Candidate[] candidates = [One("fedavg", "local.learning_rate=0.1"), One("fedavg", "local.learning_rate=0.5")];
+        var study = new Study(In("study"), [new("fedavg", "fedavg.yaml", candidates) { TuningSeeds = 3 }], 1);
+        var steps = new List<StudyStep>();
+
+        await study.RunAsync(steps.Add, CancellationToken.None);
+
+        var seeds = steps.Where(step => step.IsTrial).Select(step => step.Run.Experiment.Seed);
+        Assert.Equal([1_000_003UL, 1_000_004UL, 1_000_005UL], seeds.Distinct().Order());
+
+        // Each seed holds out 20 of the 200 samples.
+        Assert.Equal(2.0 / 60, StudyFile.Read(study.Folder)!.Arms[0].Search!.TieMargin!.Value, 12);
+    }
+
+    [Fact]
+    public void Tuning_ScoresTheLastQuarter_AndNotThePeak()
+    {
+        using var folder = new StudyFolder();
+        var arm = new PlannedArm("a", "a.yaml", [One("fedavg", "local.learning_rate=0.5"), One("fedavg", "local.learning_rate=0.1")]);
+
+        var (best, tuning) = Search.Choose(arm, [folder.Run("fedavg", 1, [0.1, 0.99, 0.6, 0.5]), folder.Run("fedavg", 1, [0.1, 0.2, 0.6, 0.7])]);
+
+        Assert.Same(arm.Candidates[1], best);
+        Assert.Equal([0.5, 0.7], tuning.Tried.Select(trial => trial.Result));
+    }
+
+    [Theory]
+    [InlineData("rounds_to:0.9", 0.9)]
+    [InlineData("rounds_to:0.91", null)]
+    public void ATuningRun_KeepsAStopThatIsNotBelowItsTarget(string measure, double? expected)
+    {
+        var trial = Search.Trial(One("fedavg", "evaluation.stop_at_accuracy=0.9").Experiment, 1, Measure.Parse(measure));
+
+        Assert.Equal(expected, trial.Evaluation.StopAtAccuracy);
+    }
+
     private static PlannedArm Arm(string algorithm, params string[] sets) => new(algorithm, $"{algorithm}.yaml", [One(algorithm, sets)]);
 
     private static Candidate One(string algorithm, params string[] sets) => new(

@@ -35,6 +35,10 @@ public class PairedDifferenceTests
         Assert.Equal([0.05 / 3, 0.05 / 2, 0.05 / 2, 0.05 / 4], levels);
     }
 
+    [Fact]
+    public void AnArmWithoutDifferences_StillCountsInTheFamily() =>
+        Assert.Equal(0.05 / 2, PairedDifference.HolmTest([_points[2]], arms: 2, level: 0.05)[0].Alpha);
+
     private static void Check(PairedDifference found, double mean, double deviation, double p, double alpha, double low, double high)
     {
         Assert.Equal(mean, found.Mean, 0.0005);
