@@ -17,6 +17,16 @@ internal static class StudyResults
             : new SweepTable(new(arms, study.WithMeasure(options)));
     }
 
+    /// <summary>Whether the tables that this version makes of a study may differ from the stored ones, and so would not verify.</summary>
+    public static bool HasOtherTablesToday(this StudyFile study, string folder)
+    {
+        if (study.HasEarlierTables || study.Format == StudyFile.NewestFormat)
+            return study.HasEarlierTables;
+        var stored = new StudyCsv(study.Compare(folder, new() { Format = study.Format }).Results);
+        var today = new StudyCsv(study.Compare(folder, new()).Results);
+        return stored.Arms() != today.Arms() || stored.Runs() != today.Runs();
+    }
+
     /// <summary>The options with the metric of the study, unless they select one.</summary>
     public static ComparisonOptions WithMeasure(this StudyFile study, ComparisonOptions options) =>
         options with { Measure = options.Measure ?? (study.Measure is null ? null : Measure.Parse(study.Measure)) };
