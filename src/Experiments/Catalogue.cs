@@ -15,7 +15,7 @@ public sealed record Catalogue
     private static readonly Kind[] _replaceable =
     [
         HeteroFl.Entry, HeteroFl.Rolex, Ifca.Entry, Sgp.Entry, Zero.Entry, OptEx.Entry, PowerOfChoice.Kind, Oort.Kind, GraphFiles.Sequence,
-        ResNetModel.WithBatchNorm, TestMetrics.BalancedAccuracy,
+        ResNetModel.WithBatchNorm, TestMetrics.BalancedAccuracy, FixedGraphs.Isolated,
     ];
 
     /// <summary>The catalogue of Starling's built-in components.</summary>
@@ -64,7 +64,7 @@ public sealed record Catalogue
     [
         FixedGraphs.Ring, FixedGraphs.Grid, FixedGraphs.Torus, FixedGraphs.Exponential, FixedGraphs.OnePeerExponential, Pairs.Kind,
         FixedGraphs.Complete, FixedGraphs.Star, RandomGraphs.RandomRegular, RandomGraphs.ErdosRenyi, RandomGraphs.SmallWorld,
-        GraphFiles.Edges, GraphFiles.Sequence, GraphFiles.Matrix,
+        GraphFiles.Edges, GraphFiles.Sequence, GraphFiles.Matrix, FixedGraphs.Isolated,
     ];
 
     /// <summary>The datasets and file formats for <c>data.source</c>.</summary>

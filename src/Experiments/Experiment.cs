@@ -156,6 +156,9 @@ public sealed record EvaluationSection(
 
     /// <summary>Test samples per node for <c>mean_node_accuracy</c>, at least 1. The default, null, uses all.</summary>
     public int? NodeSamples { get; init; }
+
+    /// <summary>Whether each node's test results are kept for every evaluated round, with the graph. The default is false.</summary>
+    public bool PerNode { get; init; }
 }
 
 /// <summary>

@@ -15,10 +15,13 @@ internal static class RunCharts
         [
             new(records.Any(r => r.TestLoss is not null) ? "Loss" : "Training loss", Quantity.Rounds, Quantity.Loss, Known(
                 Curve("training", records, r => r.TrainLoss),
-                Curve("test", records, r => r.TestLoss))),
+                Curve("test", records, r => r.TestLoss),
+                Curve("test, mean over nodes", records, r => ReadOfNodes(r, NodeColumns.MeanLoss)))),
             new("Test accuracy", Quantity.Rounds, Quantity.Accuracy, Known(
                 Curve("model", records, r => r.TestAccuracy),
-                Curve("mean over nodes", records, r => r.MeanNodeAccuracy))),
+                Curve("mean over nodes", records, r => r.MeanNodeAccuracy),
+                Curve("lowest node", records, r => ReadOfNodes(r, NodeColumns.MinAccuracy)) with { Dashed = true },
+                Curve("highest node", records, r => ReadOfNodes(r, NodeColumns.MaxAccuracy)) with { Dashed = true })),
             .. requested.Append(TrainingColumns.Epsilon).Select(column => new Chart(
                 TitleOf(column.Name), Quantity.Rounds, ChooseQuantity(column),
                 [Curve(column.Name, records, r => (double?)column.Of(r))])),
@@ -57,8 +60,13 @@ internal static class RunCharts
     /// <summary>A column's name as people read it: "f1_macro" is "F1 macro".</summary>
     internal static string TitleOf(string column) => TextLayout.CreateTitle(column);
 
-    private static Quantity ChooseQuantity(RoundColumn column) =>
-        column.Unit == Unit.Share ? Quantity.Accuracy : new("", Unit.Number, MayBeLog: column.Name == LandscapeMetrics.GradientNorm);
+    private static Quantity ChooseQuantity(RoundColumn column) => column.Unit == Unit.Share
+        ? Quantity.Accuracy
+        : new("", Unit.Number, MayBeLog: column.Name is LandscapeMetrics.GradientNorm or LandscapeMetrics.Dissimilarity);
+
+    // In a run without nodes, a column of that name is a plug-in's.
+    private static double? ReadOfNodes(RoundRecord record, string column) =>
+        record.ConsensusDistance is null ? null : record.ExtraOf(column);
 
     private static IEnumerable<Series> CreateByteCurves(IReadOnlyList<RoundRecord> records, bool isDecentralised) =>
         from link in records.SelectMany(record => record.Cost.ListLinks(isDecentralised)).Select(link => link.Name).Distinct()

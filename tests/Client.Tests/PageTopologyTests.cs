@@ -85,6 +85,33 @@ public sealed class PageTopologyTests : IDisposable
     }
 
     [BrowserFact]
+    public async Task APlacedGraph_KeepsItsShape_AndCanBeColouredByClass()
+    {
+        const string Places = "[...document.querySelectorAll('.graph circle')].map(node => `${node.getAttribute('cx')} ${node.getAttribute('cy')}`)";
+        var placed = await RunAsync("topology: { kind: torus, placement: random }", "dfedsam", clients: 16);
+        await using var browser = await OpenReportAsync(placed);
+        await using var plain = await OpenReportAsync(await RunAsync("topology: { kind: torus }", "dfedsam", clients: 16));
+
+        var clientAt = Reports.Views.RunViews.Read(placed)!.Graph!.Placement!;
+        var places = await ReadListAsync(browser, Places);
+        Assert.Equal(await ReadListAsync(plain, Places), clientAt.Select(client => places[client]));
+        Assert.Equal(Enumerable.Range(0, 16).Select(client => $"{client}"), await ReadListAsync(browser, "[...document.querySelectorAll('.graph .number')].map(text => text.textContent)"));
+
+        await browser.EvaluateAsync("choose(document, 'node-colours', 'class')");
+        var counts = File.ReadLines(placed.In("clients.csv")).Skip(1).Select(line => line.Split(',')[2..12].Select(int.Parse));
+        var classes = counts.Select(row => row.Index().MaxBy(one => one.Item).Index).ToArray();
+        var colours = await ReadListAsync(browser, "[...document.querySelectorAll('.graph circle')].map(node => node.getAttribute('fill'))");
+        Assert.Equal(
+            classes.Select((label, client) => $"node {client}: main class {label}"),
+            await ReadListAsync(browser, "[...document.querySelectorAll('.graph circle title')].map(title => title.textContent)"));
+        Assert.Equal(classes.Select(label => Array.IndexOf(classes, label)), colours.Select(colour => Array.IndexOf(colours, colour)));
+        Assert.Empty(browser.Errors);
+
+        static async Task<string[]> ReadListAsync(Browser page, string script) =>
+            [.. (await page.EvaluateAsync(script))!.AsArray().Select(value => (string)value!)];
+    }
+
+    [BrowserFact]
     public async Task TheTableOfNodes_HasTheLowestAccuracies_AndKeepsNamesAsText()
     {
         _folder.Write("named.csv", string.Concat(Enumerable.Range(0, 210).Select(node => $"<b>{node},<b>{(node + 1) % 210}\n")));

@@ -14,6 +14,7 @@ public sealed class Trait
     internal static readonly Trait CommonModel = new("one model whose loss all clients can report");
     internal static readonly Trait ContinuousFeatures = new("continuous features");
     internal static readonly Trait DenseUpdates = new("dense updates");
+    internal static readonly Trait Edges = new("a graph with edges");
     internal static readonly Trait EqualWeights = new("equally weighted updates");
     internal static readonly Trait FixedGraph = new("the same graph in every round");
     internal static readonly Trait FlippableLabels = new("training labels to flip");

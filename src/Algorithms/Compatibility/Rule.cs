@@ -9,6 +9,7 @@ internal enum Rule
     NotesUnknownInputs,     // No note says what is unknown about the model in model.init.
     NativeResNet,           // resnet18-gn without cpu_backend runs on libtorch.
     CycleGap,               // The spectral gap of a cycle of P graphs is 1 − λ^(1/P).
+    WindowGap,              // That gap is (1 − λ)/P however long the cycle is, and a resampled graph has none.
     Float32Metrics,         // The reported metrics of an MLP come from a forward pass in float64.
 
     KnownReading,           // The stored hash of the data tells which of the rules in this group the run has.
@@ -60,4 +61,5 @@ internal enum Rule
     PersonalData,           // A Python algorithm's method `personal` is ignored if it takes f.
     LossScores,             // Some classifiers with their own loss have no accuracy.
     LossSampling,           // data.loss_samples takes a fixed stride from each client's first sample.
+    ShuffledNodes,          // A client's place in a built-in graph follows from its index, although its data does too.
 }

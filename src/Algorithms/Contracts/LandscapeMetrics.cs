@@ -9,5 +9,8 @@ internal static class LandscapeMetrics
     /// <summary>The largest eigenvalue of the Hessian. Only the last round has it.</summary>
     public const string Sharpness = "sharpness";
 
-    public static string[] Names { get; } = [GradientNorm, Sharpness];
+    /// <summary>ζ² = Σ_i p_i ‖∇f_i − ∇f‖², with the weights p_i of the clients in the loss.</summary>
+    public const string Dissimilarity = "gradient_dissimilarity";
+
+    public static string[] Names { get; } = [GradientNorm, Sharpness, Dissimilarity];
 }

@@ -115,6 +115,6 @@ internal sealed class WalkParticipation : IParticipation
         if (!v.IsGiven("topology"))
             v.Reject("topology", "missing; participation.kind: walk needs a topology, such as { kind: ring }");
         v.Forbid("this section simulates links to a server, but in a walk the model moves between nodes; remove it", "network");
-        v.Declare(Trait.FixedGraph.Imposed, Trait.UndirectedGraph.Imposed);
+        v.Declare(Trait.FixedGraph.Imposed, Trait.UndirectedGraph.Imposed, Trait.Edges.Imposed);
     }
 }

@@ -138,6 +138,9 @@ public enum Purpose
     /// <summary>How many of its epochs or steps a client completes.</summary>
     PartialWork = 55,
 
+    /// <summary>Which client sits on which node with <c>topology.placement</c>.</summary>
+    Placement = 56,
+
     /// <summary>Which client gets which shard with <c>data.order: random</c>.</summary>
     DataOrder = 57,
 }

@@ -49,6 +49,11 @@ internal static class FixedGraphs
             "Every other node is connected to node 0.",
             [], (_, nodes) => nodes.Joined(Enumerable.Range(1, nodes.Count - 1).Select(i => (0, i))));
 
+    /// <summary>The baseline without communication.</summary>
+    public static Kind<MixingSchedule, Nodes> Isolated { get; } = new(
+        "isolated", "No edges: every node trains alone.", [], (_, nodes) => MixingSchedule.Fixed(new Graph(nodes.Count, []).Metropolis()))
+    { Traits = [Trait.Edges.RuledOut("has none").WithRemedy("use a connected graph, such as ring")] };
+
     /// <summary>i ± each offset.</summary>
     internal static IEnumerable<(int A, int B)> Circulant(int nodes, IReadOnlyList<int> offsets) =>
         Enumerable.Range(0, nodes).SelectMany(i => offsets.Select(offset => (i, (i + offset) % nodes)));

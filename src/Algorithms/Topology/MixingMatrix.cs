@@ -26,6 +26,9 @@ public sealed class MixingMatrix
     /// <summary>Number of messages per gossip step: the pairs (receiver, sender) of distinct nodes.</summary>
     public long Messages => _rows.Sum(row => (long)row.Length - 1);
 
+    /// <summary>Number of positive entries, including the diagonal.</summary>
+    internal long Entries => Messages + Nodes;
+
     /// <summary>Returns the entries of a receiver's row, sorted by sender and including the receiver itself.</summary>
     public IReadOnlyList<Edge> Row(int node) => _rows[node];
 
@@ -73,6 +76,15 @@ public sealed class MixingMatrix
     internal IEnumerable<(int To, float Weight)> Column(int node) => (_columns ??= _rows
         .SelectMany((row, to) => row.Select(edge => (edge.From, Entry: (to, edge.Weight))))
         .ToLookup(each => each.From, each => each.Entry))[node];
+
+    /// <summary>Returns the same graph, in which node i has the number <c>numbers[i]</c>.</summary>
+    internal MixingMatrix Renumber(int[] numbers)
+    {
+        var rows = new Edge[Nodes][];
+        for (var i = 0; i < Nodes; i++)
+            rows[numbers[i]] = [.. _rows[i].Select(edge => edge with { From = numbers[edge.From] }).OrderBy(edge => edge.From)];
+        return new(rows);
+    }
 
     /// <summary>Returns the first row that does not sum to 1 within 1e-6, or null if there is none.</summary>
     internal (int Row, double Sum)? FirstUnbalancedRow()

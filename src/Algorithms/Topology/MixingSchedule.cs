@@ -3,10 +3,14 @@ namespace Starling.Algorithms.Topology;
 /// <summary>The mixing matrices of a run. W is a pure function of the round and the phase.</summary>
 public sealed class MixingSchedule
 {
+    /// <summary>The most gossip steps, or rounds, from which the properties of a changing graph are computed.</summary>
+    internal const int SampledSteps = 64;
+
     private readonly Func<int, MixingMatrix> _draw;
     private readonly Func<int, int, int> _indexOf;
     private readonly Lock _gate = new();
     private (int Index, MixingMatrix Matrix)? _last;
+    private MixingMatrix[]? _sample;
 
     /// <summary>Creates a schedule.</summary>
     /// <param name="indexOf">Returns the index of the matrix for a round (1-based) and phase (0-based).</param>
@@ -25,6 +29,23 @@ public sealed class MixingSchedule
 
     /// <summary>Whether all rounds and phases have the same W.</summary>
     public bool IsFixed { get; internal init; }
+
+    /// <summary>Whether new random graphs are drawn during a run.</summary>
+    internal bool IsResampled => !IsFixed && Period.Count == 1;
+
+    /// <summary>Whether no node ever receives from another.</summary>
+    internal bool IsIsolated => IsFixed && First.Messages == 0;
+
+    /// <summary>For a resampled graph, the number of gossip steps per round.</summary>
+    internal int Mixings { get; private init; } = 1;
+
+    /// <summary>The schedule before <see cref="Renumber"/>, or null if client i is node i.</summary>
+    internal MixingSchedule? Unplaced { get; private init; }
+
+    /// <summary>The client on each node of <see cref="Unplaced"/>, shape (N), or null.</summary>
+    internal int[]? ClientAt { get; private init; }
+
+    private int MaxSampledGraphs { get; init; }
 
     /// <summary>A sentence on the first column that does not sum to 1, or null. If there is one, all rows do.</summary>
     internal string? ColumnFault { get; set; }
@@ -63,6 +84,60 @@ public sealed class MixingSchedule
         }
     }
 
+    /// <summary>Returns the number of nodes that a node receives from, averaged over <see cref="Period"/>.</summary>
+    internal double AverageDegree(int node) => Period.Average(w => w.InDegree(node));
+
+    /// <summary>Returns the matrices of each round of a cycle, or of the first rounds if it is long or the graph is resampled.</summary>
+    /// <param name="mixings">Number of gossip steps per round.</param>
+    internal IEnumerable<MixingMatrix[]> ListFirstRounds(int mixings)
+    {
+        if (IsResampled)
+            return (_sample ??= DrawFirstRounds()).Select(w => Enumerable.Repeat(w, mixings).ToArray());
+        return Enumerable.Range(1, Math.Min(Period.Count, SampledSteps))
+            .Select(round => Enumerable.Range(0, mixings).Select(phase => Period[_indexOf(round, phase)]).ToArray());
+    }
+
+    /// <summary>Returns the same schedule, in which node i has the number <c>numbers[i]</c>.</summary>
+    internal MixingSchedule Renumber(int[] numbers)
+    {
+        var renumbered = Period.Distinct().ToDictionary(w => w, w => w.Renumber(numbers));
+        return new(_indexOf, DrawRenumbered)
+        {
+            Period = [.. Period.Select(w => renumbered[w])],
+            IsFixed = IsFixed,
+            Mixings = Mixings,
+            MaxSampledGraphs = MaxSampledGraphs,
+            Unplaced = this,
+            ClientAt = numbers,
+            ColumnFault = ColumnFault,
+            Conversions = Conversions,
+            HadPlainLoops = HadPlainLoops,
+            NodeNames = NodeNames?.Zip(numbers).OrderBy(node => node.Second).Select(node => node.First).ToArray(),
+        };
+
+        MixingMatrix DrawRenumbered(int index)
+        {
+            var w = IsResampled ? _draw(index) : Period[index];
+            return renumbered.GetValueOrDefault(w) ?? w.Renumber(numbers);
+        }
+    }
+
+    /// <summary>Creates a schedule that draws a new matrix at an interval of rounds.</summary>
+    /// <param name="draw">Returns the matrix for the first round in which it is used.</param>
+    /// <param name="mixings">Number of gossip steps per round.</param>
+    /// <param name="maxSampledGraphs">The most matrices that <see cref="ListFirstRounds"/> may take the time to draw.</param>
+    internal static MixingSchedule Resampled(int interval, Func<int, MixingMatrix> draw, int mixings, int maxSampledGraphs)
+    {
+        const long MaxSampledEntries = 1 << 22;
+        var first = draw(1);
+        return new((round, _) => round - ((round - 1) % interval), round => round == 1 ? first : draw(round))
+        {
+            Period = [first],
+            Mixings = mixings,
+            MaxSampledGraphs = (int)Math.Clamp(MaxSampledEntries / first.Entries, 1, maxSampledGraphs),
+        };
+    }
+
     /// <summary>Creates a schedule that always uses the same W.</summary>
     internal static MixingSchedule Fixed(MixingMatrix matrix) =>
         new((_, _) => 0, _ => matrix) { IsFixed = true, Period = [matrix] };
@@ -76,4 +151,10 @@ public sealed class MixingSchedule
             IsFixed = period.Count == 1,
             Period = period,
         };
+
+    private MixingMatrix[] DrawFirstRounds()
+    {
+        var graphs = Enumerable.Range(1, SampledSteps).GroupBy(round => _indexOf(round, 0)).Take(MaxSampledGraphs);
+        return [.. graphs.SelectMany(rounds => Enumerable.Repeat(_draw(rounds.Key), rounds.Count()))];
+    }
 }

@@ -7,6 +7,9 @@ public sealed class Nodes
     private const long MaxEdges = 1 << 25;
     private const int MaxDraws = 100;
 
+    // Drawing one large graph can take a second, so a report samples only as many graphs as have this many nodes together.
+    private const int MaxSampledNodes = 1 << 15;
+
     /// <summary>Creates the nodes of an experiment.</summary>
     /// <param name="count">Number of nodes N, 2 to 16,384.</param>
     /// <param name="key">
@@ -77,7 +80,7 @@ public sealed class Nodes
     /// <param name="attempts">The most samples that are taken to find a connected graph.</param>
     internal MixingSchedule CreateResampled(int interval, Func<RandomStream, IEnumerable<(int A, int B)>> draw, int attempts)
     {
-        return new((round, _) => round - ((round - 1) % interval), SampleMatrix) { Period = [SampleMatrix(1)] };
+        return MixingSchedule.Resampled(interval, SampleMatrix, Mixings, MaxSampledNodes / Count);
 
         MixingMatrix SampleMatrix(int round) => SampleGraph(round, draw, attempts).Metropolis();
     }

@@ -21,10 +21,8 @@ internal static class Pairs
                 {
                     Period = [.. Enumerable.Range(0, n - 1).Select(r => Matched(n, Circle(n, r)))],
                 }
-                : new((round, _) => round, round => Matched(n, Random(n, nodes.Key.AtRound(round))))
-                {
-                    Period = [Matched(n, Random(n, nodes.Key.AtRound(1)))],
-                };
+                : MixingSchedule.Resampled(
+                    interval: 1, round => Matched(n, Random(n, nodes.Key.AtRound(round))), nodes.Mixings, MixingSchedule.SampledSteps);
         })
     { Traits = [Trait.Pairs.Provided, Trait.FixedGraph.RuledOut("changes it").WithRemedy("use a fixed kind, such as exponential")] };
 

@@ -86,7 +86,7 @@ internal static class RandomGraphs
         if (degree % 2 == 1)
             offsets.Add(nodes / 2);
         var edges = EdgesOf(nodes, offsets);
-        var present = edges.ToHashSet();
+        var present = edges.Select(Pack).ToHashSet();
         for (var attempt = 0; attempt < 20 * edges.Count; attempt++)
             SwapEnds(edges, present, random);
         return edges;
@@ -127,17 +127,17 @@ internal static class RandomGraphs
     }
 
     // (a, b) and (c, d) become (a, d) and (c, b), unless that makes a loop or a double edge.
-    private static void SwapEnds(List<(int A, int B)> edges, HashSet<(int, int)> present, RandomStream random)
+    private static void SwapEnds(List<(int A, int B)> edges, HashSet<int> present, RandomStream random)
     {
         var (i, j) = (random.NextInt(edges.Count), random.NextInt(edges.Count));
         var ((a, b), (c, d)) = (edges[i], random.NextBernoulli(0.5) ? edges[j] : (edges[j].B, edges[j].A));
         var (first, second) = (Ordered(a, d), Ordered(c, b));
-        if (a == d || c == b || first == second || present.Contains(first) || present.Contains(second))
+        if (a == d || c == b || first == second || present.Contains(Pack(first)) || present.Contains(Pack(second)))
             return;
-        present.Remove(edges[i]);
-        present.Remove(edges[j]);
-        present.Add(first);
-        present.Add(second);
+        present.Remove(Pack(edges[i]));
+        present.Remove(Pack(edges[j]));
+        present.Add(Pack(first));
+        present.Add(Pack(second));
         (edges[i], edges[j]) = (first, second);
     }
 
@@ -146,6 +146,9 @@ internal static class RandomGraphs
         var graph = new Graph(nodes, FixedGraphs.Circulant(nodes, offsets));
         return [.. Enumerable.Range(0, nodes).SelectMany(i => graph.Neighbours(i).Where(j => j > i).Select(j => (i, j)))];
     }
+
+    // A set of integers is several times faster than one of pairs. There are at most 2¹⁴ nodes.
+    private static int Pack((int A, int B) edge) => (edge.A << 16) | edge.B;
 
     private static (int A, int B) Ordered(int a, int b) => a < b ? (a, b) : (b, a);
 }

@@ -12,6 +12,9 @@ public static class Spectrum
     private const double MostWork = 2e8;
     private const int MostInverseSteps = 100;
 
+    // An estimate has settled when further steps change the gap by less than this fraction.
+    private const double GapTolerance = 1e-3;
+
     // The iteration finds λ², whose last digits are rounding: a smaller λ cannot be told from 0.
     private const double Smallest = 1e-7;
 
@@ -51,11 +54,26 @@ public static class Spectrum
         return Rounded(lambda);
     }
 
+    /// <summary>Returns λ with about three digits of 1 − λ, or null if that takes too many steps.</summary>
+    /// <param name="ceiling">The search returns a lower bound as soon as that reaches this value.</param>
+    internal static double? EstimateLambda(IReadOnlyList<MixingMatrix> factors, double ceiling, CancellationToken cancellation)
+    {
+        if (CirculantSpectrum.Lambda(factors) is { } exact)
+            return Rounded(exact);
+        var n = factors[0].Nodes;
+        var steps = (int)Math.Min(n - 1, Math.Sqrt(MostWork / n));
+        var (square, isFound) = Largest(v => Normal(factors, v), n, steps, Tolerance, cancellation, IsEnough);
+        return isFound || steps == n - 1 ? Rounded(Math.Sqrt(Math.Max(0, square))) : null;
+
+        bool IsEnough(double value, double growth) => value >= ceiling * ceiling || growth <= GapTolerance * (1 - value);
+    }
+
     private static double Rounded(double lambda) => lambda < Smallest ? 0 : Math.Min(1, lambda);
 
     // The largest eigenvalue of a symmetric operator on vectors without a constant part, and whether the steps were enough to find it.
     private static (double Value, bool IsFound) Largest(
-        Func<double[], double[]> apply, int n, int steps, double tolerance, CancellationToken cancellation)
+        Func<double[], double[]> apply, int n, int steps, double tolerance, CancellationToken cancellation,
+        Func<double, double, bool>? isEnough = null)
     {
         var basis = new List<double[]> { Start(n) };
         var (diagonal, offDiagonal) = (new List<double>(), new List<double>());
@@ -73,6 +91,8 @@ public static class Spectrum
                 var before = largest;
                 largest = Tridiagonal.Largest(diagonal, offDiagonal);
                 if (length < tolerance * Math.Max(1, diagonal[0]) || (largest - before <= tolerance * largest && step > 8))
+                    return (largest, true);
+                if (step > 8 && step % 8 == 0 && isEnough?.Invoke(largest, largest - before) == true)
                     return (largest, true);
             }
 

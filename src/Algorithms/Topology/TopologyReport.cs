@@ -14,8 +14,19 @@ public sealed record TopologyReport(
     int Nodes, long Messages, int MinDegree, int MaxDegree, bool Symmetric, bool Fixed, double Lambda, int PeriodLength,
     double PeriodLambda)
 {
-    /// <summary>The spectral gap per gossip step: 1 − λ for one W, and (1 − λ)/P for a cycle of P matrices whose product has λ.</summary>
-    public double SpectralGap => PeriodLength > 1 ? (1 - PeriodLambda) / PeriodLength : 1 - Lambda;
+    /// <summary>
+    /// The spectral gap per gossip step, from 0 to 1. It is 1 − λ for one W. For a changing graph, it is the largest (1 − λ_τ)/τ, where λ_τ
+    /// is the largest λ of a window of τ consecutive steps, and τ is 1, 2, 4, …, 64 or the length of the cycle.
+    /// </summary>
+    public double SpectralGap => WindowedGap ?? PeriodGap;
+
+    /// <summary>The gap if the whole cycle is the only window.</summary>
+    internal double PeriodGap => PeriodLength > 1 ? (1 - PeriodLambda) / PeriodLength : 1 - Lambda;
+
+    /// <summary>For a resampled graph, the number of its first gossip steps that stand for a cycle. Otherwise 0.</summary>
+    internal int SampledSteps { get; private init; }
+
+    private double? WindowedGap { get; init; }
 
     /// <summary>Mean number of neighbours that a node hears.</summary>
     public double MeanDegree => (double)Messages / Nodes;
@@ -48,7 +59,7 @@ public sealed record TopologyReport(
     /// <param name="cancellation">Stops the search for λ.</param>
     /// <exception cref="OperationCanceledException">It was stopped.</exception>
     public static TopologyReport Of(MixingSchedule schedule, CancellationToken cancellation) =>
-        schedule.Report ??= Make(schedule, cancellation);
+        schedule.Unplaced is { } unplaced ? Of(unplaced, cancellation) : schedule.Report ??= Make(schedule, cancellation);
 
     private static TopologyReport Make(MixingSchedule schedule, CancellationToken cancellation)
     {
@@ -57,15 +68,25 @@ public sealed record TopologyReport(
         var (period, isBalanced) = (schedule.Period.Count, schedule.IsDoublyStochastic);
 
         // One of several graphs may be disconnected, which the search for λ does not allow for.
-        var isDisconnected = !schedule.IsFixed && Graph.From(w).FirstUnreached() is not null;
+        var isDisconnected = (!schedule.IsFixed || schedule.IsIsolated) && Graph.From(w).FirstUnreached() is not null;
         var lambda = !isBalanced || isDisconnected ? 1 : Spectrum.Lambda([w], cancellation);
-        return new(
+        var report = new TopologyReport(
             w.Nodes, w.Messages, degrees.Min(), degrees.Max(), w.IsSymmetric(), schedule.IsFixed,
             lambda, period, period == 1 || !isBalanced ? lambda : Spectrum.Lambda(schedule.Period, cancellation))
         {
             IsDoublyStochastic = isBalanced,
             PreservesAverage = schedule.PreservesAverage,
         };
+        return schedule.IsFixed || !isBalanced ? report : report.AddWindows(schedule, cancellation);
+    }
+
+    private TopologyReport AddWindows(MixingSchedule schedule, CancellationToken cancellation)
+    {
+        if (!schedule.IsResampled)
+            return this with { WindowedGap = new WindowGap(schedule.Period, cancellation).Find(PeriodGap) };
+        MixingMatrix[] steps = [.. schedule.ListFirstRounds(schedule.Mixings).SelectMany(round => round).Take(MixingSchedule.SampledSteps)];
+        var isOneGraph = steps.All(w => w == steps[0]);
+        return this with { SampledSteps = steps.Length, WindowedGap = isOneGraph ? null : new WindowGap(steps, cancellation).Find(0) };
     }
 
     /// <summary>Bytes that all nodes send in a round.</summary>

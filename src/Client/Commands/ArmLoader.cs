@@ -188,6 +188,8 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
             file = file.ToSimulation();
         var origin = RunOrigins.ForStudy(
             file.Experiment.Origin, former?.TranslatesModules, former?.TranslatesAllModules, former?.CorrectsMetrics);
+        if (former?.Format <= StudyFile.FormatWithoutScoreChecks)
+            origin = RunOrigins.WithPeriodGap(origin);
         return file with { Experiment = file.Experiment with { Recent = _recent, Origin = origin } };
     }
 

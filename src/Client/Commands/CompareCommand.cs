@@ -17,7 +17,8 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<string[]> _vary = new("--vary")
     {
-        Description = "Show the runs as a sweep over this key or section, or over label_distance or spectral_gap. Can be given twice.",
+        Description = "Show the runs as a sweep over this key or section, or over label_distance, neighbourhood_distance or spectral_gap. "
+            + "Can be given twice.",
         HelpName = "KEY",
         Arity = ArgumentArity.OneOrMore,
     };

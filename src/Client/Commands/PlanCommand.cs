@@ -144,6 +144,7 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
         plan.Memory,
         Resources = ResourcePlan.Estimate(setup, plan),
         plan.Topology,
+        NeighbourhoodDistance = Heterogeneity.NeighbourhoodDistance(setup),
         plan.Time,
         KernelSignature = setup.Kernels,
         Privacy = setup.Privacy?.Manifest(setup.Experiment.Rounds),

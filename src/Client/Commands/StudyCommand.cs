@@ -257,5 +257,6 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
         DiffersIn = differsIn,
         arm.LabelDistance,
         arm.SpectralGap,
+        arm.NeighbourhoodDistance,
     };
 }

@@ -24,7 +24,7 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
     {
         var section = ExperimentFile.ParseTopology(parsed.GetValue(_kind)!, parsed.GetValue(_sets)!, catalogue);
         var nodes = new Nodes(parsed.GetValue(_nodes), new RandomKey(parsed.GetValue(_seed)));
-        var mixing = catalogue.Topologies.Named(section.Kind).Create(section.Options, nodes);
+        var mixing = TopologyKeys.CreateGraph(section, catalogue, nodes);
         var report = TopologyReport.Of(mixing, cancellation);
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, report);
@@ -40,14 +40,14 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
         yield return ("messages", $"{report.Messages} per mixing step");
         if (report.IsDoublyStochastic)
         {
-            yield return ("lambda", NumberFormat.Number(report.Lambda) + (report.PeriodLength > 1 ? " for the first graph" : ""));
+            yield return ("lambda", NumberFormat.Number(report.Lambda) + (report.Fixed ? "" : " for the first graph"));
             yield return ("spectral gap", NumberFormat.Number(report.SpectralGap));
         }
 
         if (report is { PeriodLength: > 1, IsDoublyStochastic: true })
             yield return ("over a cycle", $"lambda {NumberFormat.Number(report.PeriodLambda)} in {report.PeriodLength} mixing steps");
         if (!report.Fixed && report.PeriodLength == 1)
-            yield return ("random", "the graph is resampled during a run; these figures are for the first graph");
+            yield return ("random", $"the graph is resampled during a run; the gap is that of the first {report.SampledSteps} steps");
         if (report.Note is { } note)
             yield return ("note", note);
     }

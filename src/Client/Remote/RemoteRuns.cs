@@ -164,7 +164,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
     // A server would also record the spectral gap of a cycle by another definition.
     private static bool NeedsEarlierRules(RunSetup setup) =>
         setup.Experiment.Rules.Notes.Count > 0 || CorrectionRecord.DiffersOnServer(setup)
-        || (setup.Mixing?.Period.Count > 1 && !setup.Experiment.Rules.Has(Rule.CycleGap));
+        || (setup.Mixing?.Period.Count > 1 && !setup.Experiment.Rules.Has(Rule.CycleGap)) || Heterogeneity.KeepsEarlierGap(setup);
 
     // Returns the fetched directory, or null if the run has diverged and the server cannot send it.
     private async Task<string?> FollowAsync(FollowedRun run, RemoteRunDisplay display, CancellationToken cancellation)

@@ -28,7 +28,7 @@ internal static class RunOrigins
     /// <summary>A resolved file may belong to an earlier study, so it gets the corrections of metrics only if it lists them.</summary>
     public static RunRules ForResolvedSubmission(RunRules rules) => rules.Without(MetricCorrections);
 
-    public static RunRules ForStudyBeforeFormat4() => Uncorrected.Without(LaterChecks, CycleGap, CurrentWorkers);
+    public static RunRules ForStudyBeforeFormat4() => Uncorrected.Without(LaterChecks, CycleGap, Rule.WindowGap, CurrentWorkers);
 
     /// <summary>Applies what study.json records. The flags are null for a new study.</summary>
     public static RunRules ForStudy(RunRules rules, bool? translatesModules, bool? translatesAllModules, bool? correctsMetrics)
@@ -39,6 +39,9 @@ internal static class RunOrigins
             rules = WithoutGraphs(rules);
         return translatesAllModules == false ? WithFirstGraphs(rules) : rules;
     }
+
+    /// <summary>For a study before format 11, whose runs must all record the spectral gap by one definition.</summary>
+    public static RunRules WithPeriodGap(RunRules rules) => rules.Without(Rule.WindowGap);
 
     /// <summary>For a study or server from before modules were translated, and for a module that is submitted without a graph.</summary>
     public static RunRules WithoutGraphs(RunRules rules) => rules.Without(TranslatesModules);

@@ -89,8 +89,16 @@ public sealed record Manifest
     public double? LabelDistance { get; init; }
 
     /// <summary>
-    /// The spectral gap per gossip step, (1 − λ)/P for a cycle of P mixing matrices, 0 to 1. Null until the run has ended, without a
-    /// topology, for a graph that is resampled, and for matrices that are not doubly stochastic.
+    /// The mean over nodes of the total variation distance between the label distribution that one round's gossip steps give a node and
+    /// the mean distribution, 0 to 1. Null until the run has ended, without a graph or the labels of all nodes, and if a row of W does not
+    /// sum to 1.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? NeighbourhoodDistance { get; init; }
+
+    /// <summary>
+    /// The <see cref="TopologyReport.SpectralGap"/> per gossip step, 0 to 1. Null until the run has ended, without a topology, and for
+    /// matrices that are not doubly stochastic.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? SpectralGap { get; init; }

@@ -41,6 +41,7 @@ internal static class EvaluationSchema
         {
             IsLater = true, Traits = [Trait.ClientData.Needed.WithRemedy("use false")],
         },
+        Option.Flag("per_node", false, "Also keep the test results of each node's own model, and the graph.") with { IsLater = true },
         Option.Flag("personalised", false, "Also evaluate each client's personalised model on that client's test samples.") with
         {
             IsLater = true, Traits = [Trait.ClientData.Needed.WithRemedy("use false")],

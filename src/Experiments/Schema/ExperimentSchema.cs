@@ -173,7 +173,15 @@ internal static class ExperimentSchema
         },
     ]);
 
-    public static SectionSpec Topology(Catalogue catalogue) => Kinds(catalogue.Topologies);
+    public static SectionSpec Topology(Catalogue catalogue)
+    {
+        if (!catalogue.Topologies.Any(NodePlacement.IsShadowedBy))
+            return Kinds(catalogue.Topologies, "kind", NodePlacement.Option);
+        return Kinds([.. catalogue.Topologies.Select(AddPlacement)]);
+
+        static Kind AddPlacement(Kind kind) =>
+            NodePlacement.IsShadowedBy(kind) ? kind : kind with { Options = [.. kind.Options, NodePlacement.Option] };
+    }
 
     public static Option Optional(string name, string summary, SectionSpec section, Action<Validation> validate) =>
         new(name, OptionKind.Section, summary) { Section = section, Nullable = true, IsLater = true, Validate = validate };

@@ -9,7 +9,7 @@ internal static class RecordBinder
         var constructor = type.GetConstructors().Single();
         var parameters = constructor.GetParameters();
         var record = constructor.Invoke([.. parameters.Select(p => p.Name == nameof(KindSection.Options)
-            ? Options(section, section.Kind!.Options.Where(option => parameters.All(other => SnakeCase(other.Name!) != option.Name)))
+            ? Options(section, ListOptions(type, parameters, section))
             : ValueOf(section, p.Name!, p.ParameterType))]);
         var others = type.GetProperties().Where(property => property.CanWrite && !Array.Exists(parameters, p => p.Name == property.Name));
         foreach (var property in others.Where(property => section.Keys.ContainsKey(SnakeCase(property.Name))))
@@ -43,6 +43,13 @@ internal static class RecordBinder
         string.Concat(key.Split('_').Select(word => word == "" ? "_" : char.ToUpperInvariant(word[0]) + word[1..]));
 
     internal static string SnakeCase(string property) => System.Text.Json.JsonNamingPolicy.SnakeCaseLower.ConvertName(property);
+
+    // A key that all kinds share is among the options too if the record has no property for it.
+    private static IEnumerable<Option> ListOptions(Type type, System.Reflection.ParameterInfo[] parameters, SectionValues section) =>
+    [
+        .. section.Kind!.Options.Where(option => parameters.All(other => SnakeCase(other.Name!) != option.Name)),
+        .. section.Spec.Keys.Where(key => type.GetProperty(PascalCase(key.Name)) is null),
+    ];
 
     private static bool Has(object record, string key)
     {

@@ -18,8 +18,12 @@ internal sealed class NodeSampling(RunSetup setup, int samples)
         samples is { } count && ExplainNoEffect(setup, count) is null ? new(setup, count) : null;
 
     /// <summary>Returns the number of nodes whose models are evaluated on the test set.</summary>
-    public static int CountNodes(RunSetup setup) =>
-        setup is { IsGossip: true, Experiment.HasAccuracy: true, Data.Test.Count: > 0 } ? setup.EvaluatedNodes.Length : 0;
+    public static int CountNodes(RunSetup setup) => AreNodesEvaluated(setup) ? setup.EvaluatedNodes.Length : 0;
+
+    /// <summary>Whether the nodes' own models are evaluated. Without an accuracy, only <c>evaluation.per_node</c> asks for that.</summary>
+    public static bool AreNodesEvaluated(RunSetup setup) =>
+        setup is { IsGossip: true, Data.Test.Count: > 0 }
+        && setup.Experiment is { HasAccuracy: true } or { Evaluation.PerNode: true, Task: null or { HasLoss: true } };
 
     /// <summary>Returns why a value of the key has no effect, or null if it has one.</summary>
     public static string? ExplainNoEffect(RunSetup setup, int samples)

@@ -96,10 +96,7 @@ public static partial class ExternalConfiguration
             : null,
         Aggregation = setup.IsGossip ? setup.Experiment.Aggregation : null,
         Attack = null,
-        Topology = !setup.IsGossip ? null
-            : ExperimentFiles.Of(setup.Experiment).Any(file => file.Key.StartsWith("topology.", StringComparison.Ordinal))
-            ? new("complete", OptionValues.None)
-            : setup.Experiment.Topology,
+        Topology = setup.IsGossip ? DescribeTopology(setup) : null,
         Evaluation = setup.Experiment.Evaluation with
         {
             Metrics = null,
@@ -107,6 +104,7 @@ public static partial class ExternalConfiguration
             ClientTestFraction = 0,
             Adversarial = null,
             NodeSamples = null,
+            PerNode = false,
         },
         Output = new(Folder, Trajectory: false, State: false, Tensorboard: false, Mlflow: false, CheckpointSeconds: 2),
         MaxMemory = null,
@@ -114,6 +112,16 @@ public static partial class ExternalConfiguration
         Compression = BookkeepingSetup.ResolveFeedback(setup.Experiment),
         Corrections = ListCorrections(setup.Experiment),
     };
+
+    // The server sends a node the weights of its neighbours, so the node needs neither files nor keys that earlier clients reject.
+    private static KindSection DescribeTopology(RunSetup setup)
+    {
+        var experiment = setup.Experiment;
+        var hasFile = ExperimentFiles.Of(experiment).Any(file => file.Key.StartsWith("topology.", StringComparison.Ordinal));
+        if (hasFile || setup.Mixing!.IsIsolated)
+            return new("complete", OptionValues.None);
+        return TopologyKeys.RemovePlacement(experiment.Topology!, experiment.Catalogue);
+    }
 
     // Only these change how a client trains.
     private static ValueList<string>? ListCorrections(Experiment experiment)

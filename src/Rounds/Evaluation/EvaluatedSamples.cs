@@ -52,7 +52,7 @@ internal sealed class EvaluatedSamples
     public long CountAll()
     {
         var onOwnData = _setup.IsGossip && _setup.Experiment.Evaluation.PerClient ? _clientSamples : 0;
-        var forGradient = _setup.Experiment.ListLandscapeMetrics().Contains(LandscapeMetrics.GradientNorm) ? _clientSamples : 0;
+        var forGradient = _setup.Experiment.ListLandscapeMetrics().Count(name => name != LandscapeMetrics.Sharpness) * _clientSamples;
         return CountForLoss() + TestCount + CountForNodes(NodeSampling) + onOwnData + forGradient;
     }
 }

@@ -2,8 +2,8 @@ namespace Starling.Rounds.Evaluation;
 
 /// <summary>
 /// evaluation.npz: the confusion matrix of the test samples, where metrics of classes are asked for, and the results of each client. Every
-/// evaluated round adds a row of numbers: round, matrix (C, C), losses (M), accuracies (M), and those of <see cref="PersonalFiles"/>. In
-/// one process the rows grow in a file beside the checkpoint; a server stores each with its round.
+/// evaluated round adds a row of numbers: round, matrix (C, C), losses (M), accuracies (M), and those of <see cref="NodeResults"/> and
+/// <see cref="PersonalFiles"/>. In one process the rows grow in a file beside the checkpoint; a server stores each with its round.
 /// </summary>
 internal sealed class EvaluationFile : IGrowingFile
 {
@@ -84,13 +84,15 @@ internal sealed class EvaluationFile : IGrowingFile
     /// <param name="matrix">The test samples, where metrics of classes are asked for.</param>
     /// <param name="clients">With <c>evaluation.per_client</c>.</param>
     /// <param name="personal">With <c>evaluation.personalised</c>.</param>
-    internal static double[]? Row(int round, ConfusionMatrix? matrix, ClientResults? clients, PersonalResults? personal) =>
-        matrix is null && clients is null && personal is null
+    /// <param name="nodes">With <c>evaluation.per_node</c>.</param>
+    internal static double[]? Row(
+        int round, ConfusionMatrix? matrix, ClientResults? clients, PersonalResults? personal, NodeResults? nodes = null) =>
+        matrix is null && clients is null && personal is null && nodes is null
             ? null
             :
             [
                 round, .. matrix?.Counts.Select(count => (double)count) ?? [], .. clients?.Losses ?? [], .. clients?.Accuracies ?? [],
-                .. personal is null ? [] : PersonalFiles.Row(personal),
+                .. nodes?.Row ?? [], .. personal is null ? [] : PersonalFiles.Row(personal),
             ];
 
     public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details)
@@ -125,7 +127,7 @@ internal sealed class EvaluationFile : IGrowingFile
         if (setup.Experiment.Evaluation.Personalised)
             PersonalFiles.Write(folder, setup, [.. rows.Select(row => ((int)row[0], row[Personal(setup)]))]);
         var (classes, clients) = Sizes(setup);
-        if (classes + clients == 0)
+        if (classes + clients + CountNodeValues(setup) == 0)
         {
             // An earlier version may have left the file, with a matrix that nobody computed.
             File.Delete(folder.In("evaluation.npz"));
@@ -151,7 +153,19 @@ internal sealed class EvaluationFile : IGrowingFile
 
         if (clients > 0 && setup.Experiment.HasAccuracy)
             Add("client_accuracy", row => row[accuracies..(accuracies + clients)], clients);
+        AddNodeArrays();
         npz.Complete();
+
+        void AddNodeArrays()
+        {
+            var start = Personal(setup).Start.Value - CountNodeValues(setup);
+            foreach (var (name, shape, length) in NodeResults.ListArrays(setup))
+            {
+                var part = start..(start + length);
+                Add(name, row => row[part], shape);
+                start += length;
+            }
+        }
 
         // Most of a large matrix is 0.
         void AddMatrices()
@@ -196,9 +210,11 @@ internal sealed class EvaluationFile : IGrowingFile
     private static Range Personal(RunSetup setup)
     {
         var (classes, clients) = Sizes(setup);
-        var start = 1 + (classes * classes) + (clients * (setup.Experiment.HasAccuracy ? 2 : 1));
+        var start = 1 + (classes * classes) + (clients * (setup.Experiment.HasAccuracy ? 2 : 1)) + CountNodeValues(setup);
         return start..(start + (4 * PersonalEvaluation.ClientsOf(setup).Length));
     }
+
+    private static int CountNodeValues(RunSetup setup) => NodeResults.ListArrays(setup).Sum(array => array.Length);
 
     // Number of classes C and of clients M whose results are kept; 0: none.
     private static (int Classes, int Clients) Sizes(RunSetup setup)

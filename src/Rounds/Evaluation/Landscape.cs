@@ -27,6 +27,37 @@ internal sealed class Landscape(RunSetup setup, Workers workers, EvaluatedSample
         }
     }
 
+    /// <summary>Returns the weighted variance of the clients' gradients at x, shape (d + b). The regulariser cancels.</summary>
+    public double ComputeDissimilarity(Vector x)
+    {
+        var mean = new double[_trained.Dim];
+        var weight = 0.0;
+        var squares = 0.0;
+        try
+        {
+            foreach (var batches in ListBatches(workers.Networks[0].Capacity).GroupBy(batch => batch.Client))
+            {
+                var share = batches.Sum(batch => batch.Share);
+                var gradient = ComputeGradient(x, batches.Select(batch => batch with { Share = batch.Share / share }));
+
+                // West's update of a weighted variance, which does not subtract large sums.
+                weight += share;
+                for (var j = 0; j < mean.Length; j++)
+                {
+                    var deviation = gradient[j] - mean[j];
+                    mean[j] += share / weight * deviation;
+                    squares += share * deviation * (gradient[j] - mean[j]);
+                }
+            }
+        }
+        catch (NotFiniteNumberException)
+        {
+            return double.PositiveInfinity;
+        }
+
+        return double.IsFinite(squares) ? squares : double.PositiveInfinity;
+    }
+
     /// <summary>Returns the largest eigenvalue of the Hessian at x, shape (d + b), or null if it was not found.</summary>
     public double? ComputeSharpness(Vector x)
     {
@@ -39,6 +70,13 @@ internal sealed class Landscape(RunSetup setup, Workers workers, EvaluatedSample
         var random = new RandomKey(setup.Seed, Phase: 1).Stream(Purpose.EvaluationSample);
         var start = Vector.Of([.. Enumerable.Range(0, _trained.Dim).Select(_ => (float)random.NextNormal())]);
         return Lanczos.FindLargestEigenvalue(direction => MultiplyHessian(networks, x, direction), start);
+    }
+
+    private float[] ComputeGradient(Vector x, IEnumerable<WeightedBatch> batches)
+    {
+        using var scope = new VectorScope();
+        var sum = Average(workers.Networks, (network, rows, into) => network.EvaluateGradient(x, samples.Training, rows, into), batches);
+        return _trained.Extract(sum).ToArray();
     }
 
     private Vector MultiplyHessian(IReadOnlyList<INetwork> networks, Vector x, Vector trainedDirection)
@@ -66,11 +104,11 @@ internal sealed class Landscape(RunSetup setup, Workers workers, EvaluatedSample
     }
 
     // The batches are added in their order, so that the result does not depend on the number of threads.
-    private Vector Average(IReadOnlyList<INetwork> networks, Derivative differentiate)
+    private Vector Average(IReadOnlyList<INetwork> networks, Derivative differentiate, IEnumerable<WeightedBatch>? only = null)
     {
         var sum = new double[setup.Architecture.Layout.Dim];
         float[][] results = [.. networks.Select(_ => new float[sum.Length])];
-        foreach (var batches in ListBatches(networks[0].Capacity).Chunk(networks.Count))
+        foreach (var batches in (only ?? ListBatches(networks[0].Capacity)).Chunk(networks.Count))
         {
             workers.Cancellation.ThrowIfCancellationRequested();
             ThreadTeam.Share(
@@ -86,7 +124,7 @@ internal sealed class Landscape(RunSetup setup, Workers workers, EvaluatedSample
     }
 
     // A batch's share is the factor of its mean loss in train_loss.
-    private IEnumerable<(ReadOnlyMemory<int> Rows, double Share)> ListBatches(int capacity)
+    private IEnumerable<WeightedBatch> ListBatches(int capacity)
     {
         var isBySamples = setup.Experiment.Evaluation.Objective == "samples";
         var total = losses.SumWeights(0, samples.Clients.Sum(samples.Partition.Count));
@@ -100,10 +138,12 @@ internal sealed class Landscape(RunSetup setup, Workers workers, EvaluatedSample
                 var count = Math.Min(capacity, rows.Length - start);
                 var weight = losses.SumWeights(offset + start, count);
                 if (weight > 0)
-                    yield return (rows.Slice(start, count), weight / divisor);
+                    yield return new(rows.Slice(start, count), weight / divisor, client);
             }
 
             offset += rows.Length;
         }
     }
+
+    private readonly record struct WeightedBatch(ReadOnlyMemory<int> Rows, double Share, int Client);
 }

@@ -106,9 +106,17 @@ internal sealed class ModelEvaluation
     }
 
     /// <summary>Updates the <see cref="NodeAccuracies"/> and returns their mean, or null if there are none.</summary>
-    public double? EvaluateNodes(IModels models, int round) => _testRows.Length == 0 || !CountsClasses
-        ? null
-        : models.NodeAccuracies?.Measure(round, node => EvaluateNode(node, models.NodeModels[node]).Accuracy);
+    /// <param name="each">Receives each node's results, or null.</param>
+    public double? EvaluateNodes(IModels models, int round, NodeResults? each = null)
+    {
+        if (!NodeSampling.AreNodesEvaluated(_setup) || models.NodeAccuracies is not { } accuracies)
+            return null;
+        if (CountsClasses)
+            return accuracies.Measure(round, node => EvaluateNode(node, models.NodeModels[node], each).Accuracy);
+        foreach (var node in accuracies.ListNodes())
+            EvaluateNode(node, models.NodeModels[node], each);
+        return null;
+    }
 
     // Other processes return the results of single samples. All means are taken here, so sharing changes no metric.
     private SampleResults EvaluateRows(Vector x, Dataset data, ReadOnlyMemory<int> rows, SampleResults into)
@@ -121,11 +129,12 @@ internal sealed class ModelEvaluation
         return into;
     }
 
-    private SampleResults EvaluateNode(int node, Vector model)
+    private SampleResults EvaluateNode(int node, Vector model, NodeResults? each)
     {
-        if (_nodeSampling is null)
-            return EvaluateRows(model, _setup.Data.Test!, _testRows, _test);
-        return EvaluateRows(model, _setup.Data.Test!, _nodeSampling.ListRows(node), SampleResults.For(_nodeSampling.Samples));
+        var rows = _nodeSampling?.ListRows(node) ?? _testRows;
+        var results = EvaluateRows(model, _setup.Data.Test!, rows, _nodeSampling is null ? _test : SampleResults.For(rows.Length));
+        each?.Add(node, results, rows);
+        return results;
     }
 
     private IReadOnlyDictionary<string, double>? AddBalanced(IReadOnlyDictionary<string, double>? requested)

@@ -73,22 +73,23 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers, IEvaluati
         if ((trainLoss ?? testLoss) is { } loss && !double.IsFinite(loss))
             throw Diverged(trainLoss is null ? "test loss" : "training loss");
 
+        var nodes = NodeResults.Create(setup.At(record.Round));
         var evaluated = record with
         {
             TrainLoss = trainLoss,
             TestLoss = testLoss,
             TestAccuracy = results.TestAccuracy,
             ConsensusDistance = models.MeasureDistanceFromLastMean(),
-            MeanNodeAccuracy = EvaluationAt(record.Round).EvaluateNodes(models, record.Round),
+            MeanNodeAccuracy = EvaluationAt(record.Round).EvaluateNodes(models, record.Round, nodes),
             Extra = results.Requested is { } requested && record.Extra is { } timing
                 ? requested.Concat(timing).ToDictionary()
                 : results.Requested ?? record.Extra,
         };
-        evaluated = AddLandscape(evaluated, models);
+        evaluated = AddLandscape(nodes?.AddColumns(evaluated) ?? evaluated, models);
         evaluated = evaluated with { EvaluationSeconds = Stopwatch.GetElapsedTime(start).TotalSeconds };
         if (IsLast(evaluated) && setup.Experiment.PlugInRun?.Rules.Has(Rule.RejectsHiddenState) == true)
             TaskChecks.CheckSavedModel(setup, models.Model);
-        return (evaluated, EvaluationFile.Row(record.Round, results.Matrix, results.Clients, results.Personal));
+        return (evaluated, EvaluationFile.Row(record.Round, results.Matrix, results.Clients, results.Personal, nodes));
 
         DivergedException Diverged(string what) => new(what, null, record.Round, null, setup.Runtime.Remedy(record.Round));
     }
@@ -102,6 +103,8 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers, IEvaluati
         var values = record.Extra?.ToDictionary() ?? [];
         if (names.Contains(LandscapeMetrics.GradientNorm))
             values[LandscapeMetrics.GradientNorm] = landscape.ComputeGradientNorm(models.Model);
+        if (names.Contains(LandscapeMetrics.Dissimilarity))
+            values[LandscapeMetrics.Dissimilarity] = landscape.ComputeDissimilarity(models.Model);
         if (names.Contains(LandscapeMetrics.Sharpness) && IsLast(record) && landscape.ComputeSharpness(models.Model) is { } sharpness)
             values[LandscapeMetrics.Sharpness] = sharpness;
         return values.Count == 0 ? record : record with { Extra = values };

@@ -22,6 +22,7 @@ internal static class ExtraColumns
         .. OfEveryRound.Where(column => column.IsIn(setup)),
         .. RequestedMetrics.AddsBalanced(setup) ? [RequestedMetrics.Balanced] : Array.Empty<RoundColumn>(),
         .. setup.Experiment.ListUploadMetrics().Select(name => new RoundColumn(name, Unit.Number, "Mean over the simulated participants")),
+        .. NodeColumns.ListFor(setup),
     ];
 
     /// <summary>Returns a round's record with the values of <see cref="OfEveryRound"/>.</summary>

@@ -21,6 +21,7 @@ internal sealed class RequestedMetrics
     [
         new(LandscapeMetrics.GradientNorm, Unit.Number, "L2 norm of the gradient of train_loss", IsEvaluated: true),
         new(LandscapeMetrics.Sharpness, Unit.Number, "Largest eigenvalue of the Hessian of train_loss", IsEvaluated: true),
+        new(LandscapeMetrics.Dissimilarity, Unit.Number, "Weighted variance of the clients' gradients", IsEvaluated: true),
     ];
 
     private readonly MetricColumn<TestResults>[] _ofTest;

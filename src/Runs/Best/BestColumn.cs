@@ -14,7 +14,7 @@ internal sealed class BestColumn(RunSetup setup)
     private bool IsOnTestData => !_measure.IsOnTrainingData && !MayBeLogged && Name != "consensus_distance";
 
     private bool ScoresOwnModels => Name.Split('_').Contains("personal")
-        || (setup.IsGossip && (_measure == Measure.NodeAccuracy || Name.StartsWith("client_", StringComparison.Ordinal)));
+        || (setup.IsGossip && (_measure.IsOfNodes || Name.StartsWith("client_", StringComparison.Ordinal)));
 
     /// <summary>Rejects a column that the run will not have, as far as that is known before round 1.</summary>
     /// <exception cref="InputException">It will not.</exception>

@@ -73,7 +73,7 @@ internal static class ClientObservations
 
     /// <summary>The models of nodes do not come closer, and are worse for it.</summary>
     public static Observation NodesStayApart { get; } = new("nodes_stay_apart", run =>
-        run.Mixing is not null && Trend.FromRecords(run.Records, r => r.ConsensusDistance) is { } distance
+        run.Mixing is { IsIsolated: false } && Trend.FromRecords(run.Records, r => r.ConsensusDistance) is { } distance
         && distance.Last >= Shrunk * distance.Middle
         && run.Records[^1] is { MeanNodeAccuracy: { } own, TestAccuracy: { } common } && own <= common - Behind
             ? $"The nodes are not reaching consensus: their mean test accuracy is {Percent(own)}, but their averaged model reaches "

@@ -210,7 +210,7 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
 {
     private static readonly HashSet<string> _shares =
     [
-        .. RequestedMetrics.Shares, NetworkColumns.Cut.Name, "site_accuracy",
+        .. RequestedMetrics.Shares, NetworkColumns.Cut.Name, "site_accuracy", NodeColumns.MinAccuracy, NodeColumns.MaxAccuracy,
         .. RoundRecord.Columns.Where(column => column.Unit == Unit.Share).Select(column => column.Name),
     ];
 

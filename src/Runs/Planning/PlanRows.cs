@@ -66,6 +66,11 @@ internal static class PlanRows
             yield return row;
         foreach (var row in plan.Topology is { } graph ? GraphRows(graph) : [])
             yield return row;
+        if (Heterogeneity.NeighbourhoodDistance(setup) is { } distance)
+        {
+            var ofClients = Heterogeneity.LabelDistance(setup.Data);
+            yield return ("label skew", $"label distance {ofClients:0.000}, neighbourhood distance {distance:0.000}");
+        }
     }
 
     private static IEnumerable<(string Name, string Text)> GraphRows(TopologyReport graph)
@@ -85,7 +90,8 @@ internal static class PlanRows
         }
 
         var note = graph.Note is { } text ? $"; {text}" : "";
-        yield return ("spectral gap", $"{Number(graph.SpectralGap)} (lambda {Number(graph.Lambda)}{first}){note}");
+        var steps = graph.SampledSteps > 0 ? $" over the first {graph.SampledSteps} steps" : "";
+        yield return ("spectral gap", $"{Number(graph.SpectralGap)}{steps} (lambda {Number(graph.Lambda)}{first}){note}");
         if (graph.PeriodLength > 1)
             yield return ("over a cycle", $"lambda {Number(graph.PeriodLambda)} in {graph.PeriodLength} mixing steps");
     }

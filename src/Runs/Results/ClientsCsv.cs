@@ -24,6 +24,8 @@ internal static class ClientsCsv
             more.Add(new("idle_seconds", node => (clock[node] - compute[node]) / NanosecondsPerSecond));
         }
 
+        if (setup is { Experiment.Evaluation.PerNode: true, Mixing: { } mixing })
+            more.Add(new("degree", node => mixing.AverageDegree(node)));
         if (run.Models.NodeAccuracies?.Values is { } accuracies)
             more.Add(new("node_accuracy", node => accuracies[node]));
         using var file = new AtomicFile(path);

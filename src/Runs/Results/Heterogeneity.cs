@@ -2,7 +2,7 @@ using Starling.Training.Data;
 
 namespace Starling.Runs.Results;
 
-/// <summary>The two numbers by which a manifest describes how hard the problem is, so that sweeps can plot results against them.</summary>
+/// <summary>The numbers by which a manifest describes how hard the problem is, so that sweeps can plot results against them.</summary>
 internal static class Heterogeneity
 {
     private const int MaxClients = 100_000;
@@ -13,7 +13,7 @@ internal static class Heterogeneity
     /// <summary>See <see cref="Manifest.LabelDistance"/>. Clients without samples are skipped.</summary>
     public static double? LabelDistance(FederatedData data)
     {
-        if (data.Train.Classes == 0 || data.Train.Labels.IsEmpty || data.Partition.Clients > MaxClients)
+        if (!HasLabels(data) || data.Partition.Clients > MaxClients)
             return null;
         var global = PartitionReport.LabelDistribution(data);
         var (sum, clients) = (0.0, 0);
@@ -26,6 +26,22 @@ internal static class Heterogeneity
         return clients == 0 ? null : sum / clients;
     }
 
+    /// <summary>See <see cref="Manifest.NeighbourhoodDistance"/>.</summary>
+    public static double? NeighbourhoodDistance(RunSetup setup)
+    {
+        if (setup.Mixing is not { } mixing || setup.ClientsWithData < mixing.Nodes || !HasLabels(setup.Data))
+            return null;
+        var graph = mixing.Unplaced ?? mixing;
+        if (graph.Period.Distinct().Any(w => w.FirstUnbalancedRow() is not null))
+            return null;
+        return LabelMixing.MeasureDistance(mixing, setup.Gossip.Phases, setup.Data.ClassCounts);
+    }
+
+    /// <summary>Whether the experiment belongs to an earlier study, and a new run would record another gap for its cycle.</summary>
+    public static bool KeepsEarlierGap(RunSetup setup) =>
+        !setup.Experiment.Rules.Has(Rule.WindowGap) && setup.Mixing is { Period.Count: > 1 } mixing
+        && TopologyReport.Of(mixing).SpectralGap - SpectralGap(setup) > Tolerance;
+
     /// <summary>Whether a run recorded the gap of a cycle of graphs by another definition than the experiment would.</summary>
     public static bool HasOtherGap(Manifest run, RunSetup setup) =>
         setup.Mixing?.Period.Count > 1 && run.SpectralGap - SpectralGap(setup) is > Tolerance or < -Tolerance;
@@ -33,16 +49,21 @@ internal static class Heterogeneity
     /// <summary>See <see cref="Manifest.SpectralGap"/>.</summary>
     public static double? SpectralGap(RunSetup setup)
     {
-        if (setup.Mixing is not { IsDoublyStochastic: true } mixing || mixing is { IsFixed: false, Period.Count: <= 1 })
+        var hasWindows = setup.Experiment.Rules.Has(Rule.WindowGap);
+        if (setup.Mixing is not { IsDoublyStochastic: true } mixing || (mixing.IsResampled && !hasWindows))
             return null;
         var report = TopologyReport.Of(mixing);
+        if (!mixing.IsFixed && hasWindows)
+            return Math.Max(0, report.SpectralGap);
 
         // Studies before format 4 record 1 − λ^(1/P), which is the same for a single graph.
         if (report.PeriodLength > 1 && setup.Experiment.Rules.Has(Rule.CycleGap))
-            return Math.Max(0, report.SpectralGap);
+            return Math.Max(0, report.PeriodGap);
 
         // A root magnifies rounding errors, such as those of a cycle that averages exactly.
         var lambda = report.PeriodLambda < Tolerance ? 0 : PortableMath.Pow(report.PeriodLambda, 1.0 / report.PeriodLength);
         return Math.Clamp(1 - lambda, 0, 1);
     }
+
+    public static bool HasLabels(FederatedData data) => data.Train.Classes > 0 && !data.Train.Labels.IsEmpty;
 }

@@ -70,6 +70,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Inputs.CopyImported();
         ModelFiles.Write(folder, setup, run.Models, Math.Max(1, records.Count));
         ParticipationFile.Write(folder.In("participation.npz"), run);
+        MixingFile.Write(folder, setup);
         RestoreNodeAccuracies(run);
         ClientsCsv.Write(folder.In("clients.csv"), run, ClientColumns, Sites ?? []);
         var hash = ModelFiles.Hash(run.Models);
@@ -235,6 +236,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         MinClientSamples = ListClientSamples().Min(),
         MaxClientSamples = ListClientSamples().Max(),
         LabelDistance = status is "complete" or "diverged" ? Heterogeneity.LabelDistance(setup.Data) : null,
+        NeighbourhoodDistance = status is "complete" or "diverged" ? Heterogeneity.NeighbourhoodDistance(setup) : null,
         SpectralGap = status is "complete" or "diverged" ? Heterogeneity.SpectralGap(setup) : null,
         HasDominantClass = status == "complete" && Training.Evaluation.ClassBalance.IsDominated(setup.Data),
         Sites = Sites,

@@ -29,21 +29,42 @@ public sealed record GraphView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal double?[]? Accuracies { get; init; }
 
-    /// <summary>The graph of a run.</summary>
-    /// <param name="mixing">Its mixing matrices.</param>
-    /// <param name="mixings">Mixings in a round.</param>
-    /// <param name="models">Its models.</param>
-    internal static GraphView FromMixing(MixingSchedule mixing, int mixings, IModels models)
+    /// <summary>The client on each node of the graph before placement, from which the page takes its layout. Null if none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal int[]? Placement { get; init; }
+
+    /// <summary>The name of each client's most frequent class, which is null if its labels are unknown. Null without classes.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string?[]? MainClasses { get; init; }
+
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool IsIsolated { get; init; }
+
+    /// <summary>For a resampled graph, its spectral gap per gossip step. Otherwise null.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal double? ResampledGap { get; init; }
+
+    /// <summary>The graph of a decentralised run.</summary>
+    internal static GraphView FromRun(RunSetup setup, IModels models)
     {
+        var mixing = setup.Mixing!;
         var (w, report, mean) = (mixing.First, TopologyReport.Of(mixing), models.Model);
         double[] distances = [.. models.NodeModels.Select(model => Distance(Numbers(model), Numbers(mean)))];
         var maxMessages = report.Symmetric ? 2 * MostEdges : MostEdges;
         var edges = report.Messages > maxMessages ? [] : ListEdges(w, report.Symmetric);
-        return new(w.Nodes, report.Lambda, report.Fixed, mixings, distances, edges)
+        return new(w.Nodes, report.Lambda, report.Fixed, setup.Gossip.Phases, distances, edges)
         {
             IsDirected = !report.Symmetric,
             Accuracies = models.NodeAccuracies?.Values,
             Cycle = CycleView.FromMixing(mixing),
+            Placement = mixing.ClientAt,
+            MainClasses = ListMainClasses(setup),
+            IsIsolated = mixing.IsIsolated,
+            ResampledGap = mixing.IsResampled ? report.SpectralGap : null,
         };
     }
 
@@ -55,6 +76,21 @@ public sealed record GraphView(
            where isSymmetric ? edge.From < node : edge.From != node
            select new GraphEdge(edge.From, node, edge.Weight),
     ];
+
+    private static string?[]? ListMainClasses(RunSetup setup)
+    {
+        if (!Heterogeneity.HasLabels(setup.Data) || setup.ClientsWithData == 0)
+            return null;
+        return [.. Enumerable.Range(0, setup.Clients).Select(client => client < setup.ClientsWithData ? NameMainClass(client) : null)];
+
+        string? NameMainClass(int client)
+        {
+            var (label, count) = setup.Data.ClassCounts(client).Index().MaxBy(one => one.Item);
+            if (count == 0)
+                return null;
+            return setup.Data.ClassNames?.ElementAtOrDefault(label) ?? $"{label}";
+        }
+    }
 
     // In host memory where they lie, else as a copy.
     private static ReadOnlySpan<float> Numbers(Vector model) => model.Storage is FlatStorage flat ? flat.Values : model.ToArray();

@@ -40,7 +40,7 @@ public sealed record RunViews
             Data = ClientsView.FromRun(run),
             Accuracies = Array.ConvertAll(measured, ClientAccuracies.Summarise),
             ClientTable = ClientTableView.FromRun(run, measured, serverColumns),
-            Graph = run.Setup.Mixing is { } mixing ? GraphView.FromMixing(mixing, run.Setup.Gossip.Phases, run.Models) : null,
+            Graph = run.Setup.Mixing is null ? null : GraphView.FromRun(run.Setup, run.Models),
             Hierarchy = HierarchyView.FromRun(run),
             Timeline = timeline is null ? [] : TimedRound.FromTimeline(timeline),
             IsRealTime = timeline is { IsReal: true },

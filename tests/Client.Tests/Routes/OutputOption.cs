@@ -20,6 +20,7 @@ internal sealed record OutputOption(string Set, params string[] Needs)
         new("evaluation.stop_at_accuracy=0.01", "evaluation.every=4") { Changes = Everything },
         new("evaluation.stop_at_seconds=150ms", Clock) { Changes = Everything },
         new(PerClient) { Changes = ["views.json: client_table"] },
+        new("evaluation.per_node=true"),
         new(Personalised, ClientTests) { Changes = ["views.json: client_table"] },
         new("evaluation.client_test_fraction=0.4") { Changes = Everything },
         new("evaluation.fine_tune={ steps: 1, learning_rate: 0.5 }", Personalised, ClientTests)
@@ -45,6 +46,7 @@ internal sealed record OutputOption(string Set, params string[] Needs)
         new(RequestMetric("r2"), Regression),
         new(RequestMetric("gradient_norm")),
         new(RequestMetric("sharpness")),
+        new(RequestMetric("gradient_dissimilarity")),
         new(RequestMetric("upload_norm")) { IsAllowedOnRing = false },
         new(RequestMetric("compression_error"), "compression.up={ kind: top_k, fraction: 0.5 }") { IsAllowedOnRing = false },
     ];

@@ -23,7 +23,8 @@ internal static class Interruption
         Simulator.Resume(first.Directory, rest, CancellationToken.None);
 
         Assert.Equal(whole.Records.Select(Row), first.Records.Concat(rest.Records).Select(Row));
-        Assert.All((string[])["participation.npz", "clients.csv", "views.json"], name => Assert.Equal(
+        string[] ofNodes = experiment.Evaluation.PerNode ? ["evaluation.npz", "graph.npz"] : [];
+        Assert.All((string[])["participation.npz", "clients.csv", "views.json", .. ofNodes], name => Assert.Equal(
             File.ReadAllBytes(Path.Combine(whole.Directory, name)), File.ReadAllBytes(Path.Combine(first.Directory, name))));
     }
 

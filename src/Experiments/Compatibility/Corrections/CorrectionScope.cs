@@ -81,6 +81,9 @@ internal sealed record CorrectionScope(Rule Correction, string Fault, Func<RunSe
         new(Rule.LossSampling,
             "data.loss_samples: the samples are taken at a fixed stride, so train_loss is biased if the data is sorted by class",
             setup => setup.Architecture.Task is not { HasLoss: false } && setup.Data.OmitsLossSamples),
+        new(Rule.ShuffledNodes,
+            "topology: a client's place in the graph and its data both follow from its index, so they coincide with every seed",
+            setup => ClientOrder.AreNodesConfounded(setup.Experiment)),
     ];
 
     public static CorrectionScope Find(Rule correction) => All.First(scope => scope.Correction == correction);

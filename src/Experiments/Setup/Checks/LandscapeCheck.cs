@@ -28,7 +28,7 @@ internal static class LandscapeCheck
         if (FindObstacle(setup) is { } obstacle)
             return $"{obstacle}; {Remedy}";
         var model = setup.Architecture;
-        if (name == LandscapeMetrics.GradientNorm)
+        if (name != LandscapeMetrics.Sharpness)
             return TryNetwork(setup, model.CreateNetwork, needsHessian: false);
         if (model.CreateHessianNetwork is not null && Libtorch.Fault is { } missing)
             return $"needs second derivatives from torch, but {missing.TrimEnd('.')}";

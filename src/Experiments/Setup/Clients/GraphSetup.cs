@@ -8,15 +8,15 @@ internal static class GraphSetup
     /// <exception cref="InputException">There is no such graph, or the algorithm or the random walk cannot use it.</exception>
     public static MixingSchedule MixingOf(Experiment experiment, Population population, int mixings)
     {
-        var (entry, (kind, options)) = (AlgorithmFacts.EntryOf(experiment), experiment.Topology!);
+        var entry = AlgorithmFacts.EntryOf(experiment);
         var nodes = new Nodes(population.Clients, population.Key, mixings)
         {
             Rules = experiment.Rules,
             ClassCounts = population.ClassCounts,
             ClientNames = population.Names,
         };
-        var topology = experiment.Catalogue.Topologies.Named(kind);
-        var mixing = topology.Create(options, nodes);
+        var topology = experiment.Catalogue.Topologies.Named(experiment.Topology!.Kind);
+        var mixing = TopologyKeys.CreateGraph(experiment.Topology, experiment.Catalogue, nodes, ClientOrder.ChoosePlacement(experiment));
         var place = topology.Place ?? "topology";
         var (isWalk, count) = (entry.Kind != AlgorithmKind.Gossip, mixing.Period.Count);
         var user = isWalk ? "a random walk" : entry.Name;

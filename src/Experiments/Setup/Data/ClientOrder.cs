@@ -1,8 +1,8 @@
 namespace Starling.Experiments.Setup.Data;
 
 /// <summary>
-/// What follows from a client's index. If both its data and another property do, the two coincide with every seed. Widths and groups are
-/// then shuffled, and the other keys get a warning.
+/// What follows from a client's index. If both its data and another property do, the two coincide with every seed. Widths, groups and the
+/// nodes of built-in graphs are then shuffled, and the other keys get a warning.
 /// </summary>
 internal static class ClientOrder
 {
@@ -13,12 +13,35 @@ internal static class ClientOrder
     public static string? FindReader(Experiment experiment) => ListReaders(experiment).FirstOrDefault();
 
     /// <summary>Returns the dotted keys that treat clients by their index. Those of the section <c>data</c> do not count.</summary>
-    public static IEnumerable<string> ListReaders(Experiment experiment)
+    public static IEnumerable<string> ListReaders(Experiment experiment) =>
+        IndexReaders.IsGraphByIndex(experiment, ChoosePlacement(experiment))
+            ? ListReadersBesideGraph(experiment).Prepend(Graph)
+            : ListReadersBesideGraph(experiment);
+
+    /// <summary>Returns the value of <c>topology.placement</c>, or null if it is not set.</summary>
+    public static string? FindPlacement(Experiment experiment) => TopologyKeys.FindPlacement(experiment.Topology, experiment.Catalogue);
+
+    /// <summary>Returns the placement that the experiment uses, whether it is set or not.</summary>
+    public static string ChoosePlacement(Experiment experiment)
+    {
+        if (FindPlacement(experiment) is { } placement)
+            return placement;
+        return AreNodesConfounded(experiment) && experiment.Rules.Has(Rule.ShuffledNodes) ? NodePlacement.Random : NodePlacement.Index;
+    }
+
+    /// <summary>
+    /// Whether the nodes of a built-in graph need a shuffled order. If another key names clients by number, it may mean their places in
+    /// the graph, so the order stays.
+    /// </summary>
+    public static bool AreNodesConfounded(Experiment experiment) =>
+        IndexReaders.HasRegularNumbering(experiment.Topology) && IsDataByIndex(experiment)
+        && FindPlacement(experiment) is null && FindDataOrder(experiment) is null
+        && !ListReadersBesideGraph(experiment).Any() && experiment.Participation.Options["start"] is null or 0;
+
+    private static IEnumerable<string> ListReadersBesideGraph(Experiment experiment)
     {
         if (IndexReaders.HasSeveralEdgeServers(experiment))
             yield return "hierarchy";
-        if (IndexReaders.IsGraphByIndex(experiment))
-            yield return Graph;
         foreach (var key in IndexReaders.ListTables(experiment))
             yield return key;
         if (experiment.Attack is { } attack)

@@ -4,11 +4,23 @@ namespace Starling.Experiments.Setup.Data;
 internal static class IndexReaders
 {
     /// <summary>Whether the place of a client in the graph follows from its index.</summary>
-    public static bool IsGraphByIndex(Experiment experiment) => experiment.Topology switch
+    public static bool IsGraphByIndex(Experiment experiment, string placement) => experiment.Topology switch
     {
-        null or { Kind: "complete" or "random-regular" or "erdos-renyi" } => false,
+        null or { Kind: "complete" or "random-regular" } => false,
+        { Kind: var kind } when experiment.Catalogue.Topologies.Named(kind) == FixedGraphs.Isolated => false,
+        _ when placement is NodePlacement.Hubs or NodePlacement.Leaves => true,
+        _ when placement != NodePlacement.Index => false,
+        { Kind: "erdos-renyi" } => false,
         { Kind: "pairs", Options: var options } => options["order"] is not "random",
         { Options: var options } => options[NodeMatching.Option.Name] is not NodeMatching.ByNames,
+    };
+
+    /// <summary>Whether Starling numbers the nodes of a graph in a pattern, which no user has chosen.</summary>
+    public static bool HasRegularNumbering(KindSection? graph) => graph switch
+    {
+        { Kind: "ring" or "grid" or "torus" or "exponential" or "one-peer-exponential" or "star" or "small-world" } => true,
+        { Kind: "pairs", Options: var options } => options["order"] is "circle",
+        _ => false,
     };
 
     public static bool HasSeveralEdgeServers(Experiment experiment) => experiment.Hierarchy is { } section && section["edge_servers"] switch

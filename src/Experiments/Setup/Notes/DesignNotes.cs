@@ -23,7 +23,7 @@ internal static class DesignNotes
     private static string? CheckGossip(RunSetup setup)
     {
         const string Consequence = "so no node can reach the averaged model that is evaluated";
-        if (setup.Mixing is not { } mixing || setup.NewExchanges is not null)
+        if (setup.Mixing is not { IsIsolated: false } mixing || setup.NewExchanges is not null)
             return null;
         if (setup.Experiment.Participation.Kind == "uniform" && RoundSizes.MostUpdates(setup) == 1)
             return $"participation: one node per round has nobody to communicate with, {Consequence}; select more nodes";
@@ -55,6 +55,8 @@ internal static class DesignNotes
     private static string? CheckNodeNames(RunSetup setup)
     {
         if (setup is not { Experiment.Topology: { } topology, Data.ClientNames: { } clients })
+            return null;
+        if (ClientOrder.ChoosePlacement(setup.Experiment) != NodePlacement.Index)
             return null;
         var kind = setup.Experiment.Catalogue.Topologies.Named(topology.Kind);
         return kind.Options.Contains(NodeMatching.Option) ? NodeMatching.DescribeMismatch(setup.NodeNames, clients) : null;

@@ -14,7 +14,9 @@ internal static partial class OrderNotes
     private static string? CheckData(RunSetup setup)
     {
         var experiment = setup.Experiment;
-        if (ClientOrder.FindDataOrder(experiment) is not null || ClientOrder.FindReader(experiment) is not { } reader)
+        var isPlaced = ClientOrder.FindPlacement(experiment) is not null;
+        var reader = ClientOrder.ListReaders(experiment).FirstOrDefault(key => key != ClientOrder.Graph || !isPlaced);
+        if (ClientOrder.FindDataOrder(experiment) is not null || reader is null)
             return null;
         if (DescribeData(setup) is not { } rule)
             return null;
@@ -50,7 +52,10 @@ internal static partial class OrderNotes
         const string Remedy = "Choose them with attack.clients";
         if (experiment.Attack is not { Count: not null })
             return null;
-        if (experiment.Topology?.Kind == FixedGraphs.Star.Name && IndexReaders.IsGraphByIndex(experiment))
+        var placement = ClientOrder.ChoosePlacement(experiment);
+        if (placement is NodePlacement.Hubs or NodePlacement.Leaves)
+            return $"{Start}, which {NodePlacement.Key} puts on the {placement} with every seed. {Remedy}.";
+        if (experiment.Topology?.Kind == FixedGraphs.Star.Name && placement == NodePlacement.Index)
             return $"{Start}, so the hub of the star is an attacker with every seed. {Remedy}; the hub is client 0.";
         if (IndexReaders.FindArrivalKey(experiment) is { } key)
             return $"{Start}, whose updates also arrive first, so {key} favours them with every seed. {Remedy}.";

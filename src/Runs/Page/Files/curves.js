@@ -2,7 +2,7 @@
 "use strict";
 
 const SHORT = 4; // times that the longest line is longer than the shortest before a button offers to end with that one
-const CLIENT_ACCURACIES = ["personal_accuracy", "mean_node_accuracy"]; // their charts follow that of the global model
+const CLIENT_ACCURACIES = ["personal_accuracy", "mean_node_accuracy", "min_node_accuracy", "max_node_accuracy"]; // their charts follow that of the global model
 
 class Curves {
   // assignPlaces: returns the marks of some curves, or null to give each the next free one.

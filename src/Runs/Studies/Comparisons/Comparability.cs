@@ -98,7 +98,7 @@ internal static class Comparability
         if (runs.Any(run => run.UsedModel == UsedModel.Chosen))
             return new("personal models", "the table scores only one of the models among which the clients choose");
 
-        if (measure == Measure.NodeAccuracy && runs.Any(run => run.UsedModel == UsedModel.Personal && !run.Has(measure)))
+        if (measure.IsOfNodes && runs.Any(run => run.UsedModel == UsedModel.Personal && !run.Has(measure)))
             return new("personal models", "the table scores a global model that the clients do not use; use --measure personal_accuracy");
 
         // The global model of an algorithm such as Ditto is trained too, so the user may ask for it.
@@ -124,7 +124,7 @@ internal static class Comparability
         var isOfClients = measure.IsOnTrainingData || measure == Measure.PersonalAccuracy;
         if (isOfClients && _evaluatedClientKeys.FirstOrDefault(key => Configuration.Differ(key, run.Keys, baseline.Keys)) is { } clients)
             return new("different clients", $"{clients} changes over which clients the {measure.Title} is averaged");
-        if (measure.Column == Measure.NodeAccuracy.Column && Configuration.Differ(NodeSampling.Key, run.Keys, baseline.Keys))
+        if (measure.IsOfNodes && Configuration.Differ(NodeSampling.Key, run.Keys, baseline.Keys))
             return new("different test data", $"{NodeSampling.Key} changes the nodes' test samples; set it to one value in all arms");
         var isSameData = one.Partition == other.Partition && (one.Data == other.Data || OnlyNormalisationDiffers(run, baseline));
         if (measure.IsOnTrainingData)

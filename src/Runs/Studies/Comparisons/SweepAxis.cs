@@ -1,6 +1,6 @@
 namespace Starling.Runs.Studies.Comparisons;
 
-/// <summary>The label distance or the spectral gap of some settings.</summary>
+/// <summary>The label distance, the neighbourhood distance or the spectral gap of some settings.</summary>
 /// <param name="Name">Its name in manifest.json.</param>
 /// <param name="Values">Its value in each setting; null where it is unknown.</param>
 /// <param name="Texts">The values as tables show them.</param>
@@ -35,7 +35,9 @@ internal sealed record SweepAxis(Axis Axis, bool IsOrdered)
                 : Place(against.Values, range, against.Texts.Zip(labels, Bracketed), $"{against.Title} ({settings[0].Names[0]})", isEven);
         }
 
-        var last = RecordedIn(sweep, settings).LastOrDefault(one => one.Texts.Distinct().Count() > 1);
+        // The neighbourhood distance labels the ticks only if nothing else tells the settings apart.
+        var last = RecordedIn(sweep, settings).OrderBy(one => one.Name != Setting.NeighbourhoodDistance)
+            .LastOrDefault(one => one.Texts.Distinct().Count() > 1);
         var texts = last is null ? labels : labels.Zip(last.Texts, Bracketed);
         var title = last is null ? key : $"{key} ({last.Title})";
         var all = Array.ConvertAll(ListValues(sweep, sweep.Settings.DistinctBy(setting => setting.Labels[0])), ValuesWithUnits.ParseSize);
@@ -53,9 +55,11 @@ internal sealed record SweepAxis(Axis Axis, bool IsOrdered)
         (string Name, string Section, int Decimals, Func<Arm, double?> Of)[] all =
         [
             (Setting.LabelDistance, "data.partition", 2, arm => arm.LabelDistance),
+            (Setting.NeighbourhoodDistance, "topology", 2, arm => arm.NeighbourhoodDistance),
             (Setting.SpectralGap, "topology", 3, arm => arm.SpectralGap),
         ];
         return from one in all
+               where one.Name != Setting.NeighbourhoodDistance || sweep.Comparisons[0].Options.Format > StudyFile.FormatWithoutScoreChecks
                let everywhere = sweep.Recorded([.. sweep.Settings], one.Of).OfType<double>().Distinct().Count()
                where everywhere > (settings[0].Values.Keys.Any(key => Configuration.IsIn(key, one.Section)) ? 0 : 1)
                let values = sweep.Recorded(settings, one.Of)

@@ -2,7 +2,7 @@ namespace Starling.Runs.Studies.Comparisons;
 
 /// <summary>
 /// Compares arms in several settings. Within a setting, each arm is compared with the baseline arm. If there is only one arm, each setting
-/// is compared with the baseline setting instead. Holm's procedure covers all comparisons together.
+/// is compared with the baseline setting instead, or with that of its own block. Holm's procedure covers all comparisons together.
 /// </summary>
 internal sealed class SweepComparison
 {
@@ -11,7 +11,7 @@ internal sealed class SweepComparison
 
     /// <summary>Compares arms on the seeds that all of them have.</summary>
     /// <param name="arms">Arms whose runs have ended, at most one for each name and setting. Their order is kept.</param>
-    /// <param name="options">How to compare them. With one arm, the baseline is named by the values of a setting.</param>
+    /// <param name="options">How to compare them. With one arm, the baseline is the values of a setting, or of the first key.</param>
     /// <exception cref="InputException">They have no seed or metric in common, or an option does not fit them.</exception>
     public SweepComparison(IReadOnlyList<Arm> arms, ComparisonOptions options)
     {
@@ -23,12 +23,12 @@ internal sealed class SweepComparison
         (Seeds, Excluded) = (seeds.Count, arms.DistinctBy(arm => arm.Runs).Sum(arm => arm.Runs.Count - seeds.Count));
         Settings = [.. arms.Select(arm => arm.Setting).Distinct()];
         string[] names = [.. arms.Select(arm => arm.Name).Distinct()];
-        Baselines = names.Length > 1 ? names : [.. Settings.Select(NameOf)];
+        Baselines = names.Length > 1 ? names : [.. Settings.Select(NameOf).Union(Settings.Select(setting => setting.Labels[0]))];
         Baseline = ExperimentLabels.ResolveLabel(options.Baseline ?? Baselines[0], Baselines);
         if (!Baselines.Contains(Baseline))
             throw new InputException($"--baseline: {Baseline} is not in this sweep; allowed: {string.Join("; ", Baselines)}.");
         Names = [.. names.OrderBy(name => name != Baseline)];
-        _baselineSetting = names.Length > 1 ? null : Settings.First(setting => NameOf(setting) == Baseline);
+        _baselineSetting = names.Length > 1 ? null : Settings.FirstOrDefault(setting => NameOf(setting) == Baseline);
         Arm[] paired = [.. arms.Select(arm => arm with { Runs = [.. arm.Runs.Where(run => seeds.Contains(run.Seed))] })];
         Measure = ArmComparison.MeasureOf([.. paired.SelectMany(arm => arm.Runs)], options);
         options = options with { Baseline = null, Measure = Measure, IsDefaultMeasure = !options.HasSelectedMeasure };
@@ -55,6 +55,9 @@ internal sealed class SweepComparison
 
     /// <summary>The baseline as tables show it, such as "fedavg" or "alpha 0.1".</summary>
     public string BaselineTitle => Escapes.OneLine(_baselineSetting?.ToString() ?? Baseline);
+
+    /// <summary>Whether one setting is the baseline of several blocks, so that a difference can come from both keys.</summary>
+    public bool ComparesAcrossBlocks => _baselineSetting is not null && Blocks.Count() > 1;
 
     /// <summary>Everything that can be the baseline.</summary>
     public IReadOnlyList<string> Baselines { get; }
@@ -113,7 +116,7 @@ internal sealed class SweepComparison
 
     /// <summary>The result that another one is compared with; null for a baseline, and if the baseline was not run.</summary>
     public ArmResult? BaselineOf(ArmResult result) =>
-        IsBaseline(result.Arm) ? null : ResultOf(Names[0], _baselineSetting ?? result.Arm.Setting);
+        IsBaseline(result.Arm) ? null : FindBaselineFor(result.Arm.Setting);
 
     /// <summary>A recorded value in each of some settings. It is null where no arm has it, or where the arms differ in it.</summary>
     public double?[] Recorded(Setting[] settings, Func<Arm, double?> value) => Array.ConvertAll(settings, setting =>
@@ -139,7 +142,20 @@ internal sealed class SweepComparison
 
     private static string NameOf(Setting setting) => string.Join(", ", setting.Labels);
 
-    private bool IsBaseline(Arm arm) => _baselineSetting is null ? arm.Name == Baseline : arm.Setting == _baselineSetting;
+    private bool IsBaseline(Arm arm)
+    {
+        if (Names.Count > 1)
+            return arm.Name == Baseline;
+        return _baselineSetting is null ? arm.Setting.Labels[0] == Baseline : arm.Setting == _baselineSetting;
+    }
+
+    private ArmResult? FindBaselineFor(Setting setting)
+    {
+        if (Names.Count > 1 || _baselineSetting is not null)
+            return ResultOf(Names[0], _baselineSetting ?? setting);
+        var ofBlock = Settings.FirstOrDefault(other => other.Labels[0] == Baseline && other.Labels[1] == setting.Labels[1]);
+        return ofBlock is null ? null : ResultOf(Names[0], ofBlock);
+    }
 
     // The number of rounds may be a varied key, so it is equal only within a setting. Any other budget is the same in the whole sweep.
     private ArmComparison[] WithinSettings(Arm[] arms, ComparisonOptions options)

@@ -12,6 +12,7 @@ internal static partial class SweepGrouping
     {
         [Setting.LabelDistance] = "data.partition",
         [Setting.SpectralGap] = "topology",
+        [Setting.NeighbourhoodDistance] = "topology",
     };
 
     /// <summary>The keys, sections and recorded values that experiments can be plotted against.</summary>
@@ -22,7 +23,7 @@ internal static partial class SweepGrouping
             .Select(ExperimentLabels.WithoutSelector).Where(key => SweepRules.ReasonAgainst(key) is null);
         var recorded = _sections.Keys.Where(name => FindUnrecorded(experiments, name) is null);
         return differing.Except(TunedKeys(experiments)).Concat(recorded)
-            .Where(axis => keys.Any(other => Configuration.Differ(_sections.GetValueOrDefault(axis, axis), keys[0], other)));
+            .Where(axis => keys.Any(other => Configuration.Differ(FindSection(axis, keys) ?? axis, keys[0], other)));
     }
 
     /// <summary>Compares experiments. Those that differ only in the varied keys, their name and tuned keys form one arm.</summary>
@@ -79,11 +80,11 @@ internal static partial class SweepGrouping
         }));
     }
 
-    // A baseline with a server needs no spectral gap if there are several graphs to pair it with.
+    // A baseline with a server needs no value of a graph if there are several graphs to pair it with.
     private static Arm? FindUnrecorded(IReadOnlyList<Arm> experiments, string name)
     {
-        var allowsServer = name == Setting.SpectralGap
-            && experiments.Select(arm => arm.SpectralGap).OfType<double>().Distinct().Count() > 1;
+        var allowsServer = name != Setting.LabelDistance
+            && experiments.Select(arm => RecordedBy(arm, name)).OfType<double>().Distinct().Count() > 1;
         return experiments.FirstOrDefault(arm => RecordedBy(arm, name) is null && (!allowsServer || arm.Keys.ContainsKey("topology.kind")));
     }
 
@@ -106,16 +107,29 @@ internal static partial class SweepGrouping
     [GeneratedRegex("inputs/([A-Za-z0-9._-]+)")]
     private static partial Regex InputPath();
 
-    private static double? RecordedBy(Arm arm, string name) => name == Setting.LabelDistance ? arm.LabelDistance : arm.SpectralGap;
+    private static double? RecordedBy(Arm arm, string name) => name switch
+    {
+        Setting.LabelDistance => arm.LabelDistance,
+        Setting.NeighbourhoodDistance => arm.NeighbourhoodDistance,
+        _ => arm.SpectralGap,
+    };
+
+    // On one graph, the neighbourhood distance follows from the partition.
+    private static string? FindSection(string axis, IReadOnlyList<IReadOnlyDictionary<string, string>> experiments)
+    {
+        var graphs = experiments.Where(keys => keys.ContainsKey("topology.kind")).ToArray();
+        var hasOneGraph = !graphs.Any(other => Configuration.Differ("topology", graphs[0], other));
+        return _sections.GetValueOrDefault(axis == Setting.NeighbourhoodDistance && hasOneGraph ? Setting.LabelDistance : axis);
+    }
 
     private static IEnumerable<string> TunedKeys(IReadOnlyList<Arm> arms) => arms.SelectMany(arm => arm.Origin?.TunedKeys ?? []).Distinct();
 
     // A recorded value stands for the one key of its section that differs, or else for the section.
     private static string KeyOf(string axis, IReadOnlyList<IReadOnlyDictionary<string, string>> experiments)
     {
-        if (!_sections.TryGetValue(axis, out var section))
+        if (FindSection(axis, experiments) is not { } section)
             return ExperimentLabels.WithoutSelector(axis);
-        var users = experiments.Where(keys => axis != Setting.SpectralGap || keys.ContainsKey("topology.kind"));
+        var users = experiments.Where(keys => axis == Setting.LabelDistance || keys.ContainsKey("topology.kind"));
         string[] differing = [.. Configuration.Differing([.. users]).Where(key => Configuration.IsIn(key, section))];
         return differing is [var only] ? ExperimentLabels.WithoutSelector(only) : section;
     }

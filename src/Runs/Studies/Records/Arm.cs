@@ -32,6 +32,9 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>The label distance, averaged over the runs that recorded it, or null.</summary>
     public double? LabelDistance => Runs.Average(run => run.Manifest.LabelDistance);
 
+    /// <summary>The neighbourhood distance, averaged over the runs that recorded it, or null.</summary>
+    public double? NeighbourhoodDistance => Runs.Average(run => run.Manifest.NeighbourhoodDistance);
+
     /// <summary>The spectral gap, averaged over the runs that recorded it, or null.</summary>
     public double? SpectralGap => Runs.Average(run => run.Manifest.SpectralGap);
 

@@ -9,6 +9,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     private const string Option = "--measure";
     private const string Max = ":max", Min = ":min";
     private const string GradientNorm = LandscapeMetrics.GradientNorm, Sharpness = LandscapeMetrics.Sharpness;
+    private const string Dissimilarity = LandscapeMetrics.Dissimilarity, ConsensusDistance = "consensus_distance";
 
     private static readonly HashSet<string> _otherColumns =
         [.. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Where(column => !column.IsEvaluated).Select(column => column.Name)];
@@ -27,6 +28,9 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
 
     /// <summary>Whether it is computed from derivatives of the training loss.</summary>
     public bool IsOfObjective { get; init; }
+
+    /// <summary>Whether it scores the nodes' own models on the test set.</summary>
+    public bool IsOfNodes { get; init; }
 
     /// <summary>Whether only the last round has a value.</summary>
     public bool IsFinalOnly => IsOfObjective && Column == Sharpness;
@@ -61,7 +65,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public static Measure TrainLoss { get; } = new("train_loss", "training loss", IsShare: false);
 
     /// <summary>The mean accuracy of the nodes' own models in decentralised training.</summary>
-    public static Measure NodeAccuracy { get; } = new("mean_node_accuracy", "mean node accuracy", IsShare: true);
+    public static Measure NodeAccuracy { get; } = new("mean_node_accuracy", "mean node accuracy", IsShare: true) { IsOfNodes = true };
 
     /// <summary>The measures that are used without <c>--measure</c>, in order of preference.</summary>
     public static IReadOnlyList<Measure> All { get; } = [PersonalAccuracy, Accuracy, TestLoss, TrainLoss];
@@ -70,8 +74,8 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public static IReadOnlyList<Measure> BuiltIn => field ??=
     [
         .. All.Concat(RoundRecord.Columns.Where(column => column.IsEvaluated).Concat(RequestedMetrics.BuiltIn)
-            .Select(column => Named(column.Name, column.Unit == Unit.Share)))
-            .Concat([Named(GradientNorm, isShare: false), Named(Sharpness, isShare: false)]).DistinctBy(measure => measure.Column),
+            .Concat(NodeColumns.All).Select(column => Named(column.Name, column.Unit == Unit.Share)))
+            .Concat(LandscapeMetrics.Names.Select(name => Named(name, isShare: false))).DistinctBy(measure => measure.Column),
     ];
 
     /// <summary>Whether a column of metrics.csv holds evaluations, as opposed to costs and counts.</summary>
@@ -93,6 +97,8 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
         if (BuiltIn.FirstOrDefault(measure => measure.Column == column) is { } known)
         {
             // Metrics of plug-ins had these names first. With a direction, they are still compared by their differences.
+            if (isMaximised is { } own && (column == Dissimilarity || NodeColumns.All.Any(later => later.Name == column)))
+                return new(column, known.Title, IsShare: false) { IsMaximised = own };
             if (known.IsGeometric && isMaximised is { } given)
                 return known with { IsGeometric = false, IsMaximised = given };
             if (isMaximised is null || isMaximised == known.IsMaximised)
@@ -118,15 +124,24 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
         (string Column, bool IsRecorded)[] standard =
         [
             (Accuracy.Column, hasAccuracy), (TestLoss.Column, hasTest && hasLoss), (TrainLoss.Column, hasLoss),
-            (NodeAccuracy.Column, hasAccuracy && setup.IsGossip), ("consensus_distance", setup.IsGossip),
+            (NodeAccuracy.Column, hasAccuracy && setup.IsGossip), (ConsensusDistance, setup.IsGossip),
         ];
         return standard.Where(one => one.IsRecorded).Select(one => one.Column)
             .Concat(ExtraColumns.For(setup).Where(column => column.IsEvaluated).Select(column => column.Name))
             .Concat(setup.Experiment.ListUploadMetrics());
     }
 
-    /// <summary>Returns the column that scores a run. With one global model, every node has the test accuracy of that model.</summary>
-    public string ChooseColumn(Func<string, bool> hasValues) => Metric == NodeAccuracy && !hasValues(Column) ? Accuracy.Column : Column;
+    /// <summary>Returns the column that scores a run. With one global model, every node has the test metrics of that model.</summary>
+    public string ChooseColumn(Func<string, bool> hasValues)
+    {
+        if (!Metric.IsOfNodes || hasValues(Column))
+            return Column;
+
+        // Nodes without evaluation.per_node have their own models too, so their average must not stand in for them.
+        if (Metric != NodeAccuracy && hasValues(ConsensusDistance))
+            return Column;
+        return Metric.IsShare ? Accuracy.Column : TestLoss.Column;
+    }
 
     /// <summary>Whether a run with these evaluation columns has a score.</summary>
     public bool IsScoredBy(IEnumerable<string> columns) => columns.Contains(ChooseColumn(columns.Contains));
@@ -135,7 +150,8 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public static IEnumerable<Measure> SelectRequested(IEnumerable<string> columns)
     {
         var known = Catalogue.BuiltIn.Metrics.SelectMany(metric => metric.Columns).Select(column => column.Name);
-        var builtIn = known.Prepend(RequestedMetrics.Balanced.Name).Concat([GradientNorm, Sharpness]).Intersect(columns).Select(Parse);
+        var later = LandscapeMetrics.Names.Concat(NodeColumns.All.Select(column => column.Name));
+        var builtIn = known.Prepend(RequestedMetrics.Balanced.Name).Concat(later).Intersect(columns).Select(Parse);
 
         // The metrics of tasks and sites begin with test_. All other unknown columns are those of a plug-in.
         var added = columns.Where(column => IsEvaluation(column) && !column.StartsWith("test_", StringComparison.Ordinal))
@@ -159,9 +175,11 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
         var error = $"{key}: {name} does not record {Column}; use one of {string.Join(", ", columns)}";
         if (Metric.IsOfObjective)
             return $"{error}, or run it with --set \"evaluation.metrics=[{Column}]\".";
+        if (Metric.IsOfNodes && Metric != NodeAccuracy && !columns.Contains(NodeColumns.MeanLoss))
+            return $"{error}, or run it with --set evaluation.per_node=true.";
         if (Goal is not null && Metric == Accuracy)
             return $"{error}, as in {(Goal with { Metric = TrainLoss }).Name}.";
-        var canBeRequested = Metric != NodeAccuracy && Column != "consensus_distance";
+        var canBeRequested = !Metric.IsOfNodes && Column != ConsensusDistance;
         return canBeRequested ? $"{error}, or request the metric in the evaluation section." : $"{error}.";
     }
 
@@ -228,8 +246,9 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
 
     private static Measure Named(string column, bool isShare) => new(column, column.Replace('_', ' '), isShare)
     {
-        IsOfObjective = column is GradientNorm or Sharpness,
-        IsGeometric = column is GradientNorm or Sharpness,
+        IsOfObjective = column is GradientNorm or Sharpness or Dissimilarity,
+        IsGeometric = column is GradientNorm or Sharpness or Dissimilarity,
+        IsOfNodes = column == NodeAccuracy.Column || NodeColumns.All.Any(own => own.Name == column),
     };
 }
 

@@ -4,8 +4,8 @@ namespace Starling.Runs.Studies.Records;
 /// <param name="Values">The value of each varied key, as YAML, in the order of the <c>--vary</c> options.</param>
 internal sealed record Setting(IReadOnlyDictionary<string, string> Values)
 {
-    /// <summary>The names of the two values that every run records.</summary>
-    public const string LabelDistance = "label_distance", SpectralGap = "spectral_gap";
+    /// <summary>The names of the values that runs record about their problem.</summary>
+    public const string LabelDistance = "label_distance", SpectralGap = "spectral_gap", NeighbourhoodDistance = "neighbourhood_distance";
 
     /// <summary>The setting of every arm in a study that is not a sweep.</summary>
     public static Setting None { get; } = new(new Dictionary<string, string>());

@@ -28,6 +28,9 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
     private bool HasTimes => _varied.Length > 0 && results[0].Comparison.Options.Format > StudyFile.FormatWithoutSweepTimes
         && results.Any(result => result.Row.Seconds is not null);
 
+    private bool HasNeighbourhoods => results[0].Comparison.Options.Format > StudyFile.FormatWithoutScoreChecks
+        && results.Any(result => result.Arm.NeighbourhoodDistance is not null);
+
     /// <summary>table.csv, with a row for each arm.</summary>
     public string Arms() => File(
         CreateArmsHeader(),
@@ -45,13 +48,15 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
             .. HasTimes ? [Number(row.Seconds), Number(double.IsFinite(row.SecondsToTarget) ? row.SecondsToTarget : null)] : (string[])[],
             .. _hasRatios ? [Number(row.RoundsRatio?.Mean), Number(row.RoundsRatio?.Low), Number(row.RoundsRatio?.High)] : (string[])[],
             .. _measure.IsGeometric ? [Number(row.Ratio?.Mean), Number(row.Ratio?.Low), Number(row.Ratio?.High)] : (string[])[],
+            .. HasNeighbourhoods ? [Number(result.Arm.NeighbourhoodDistance)] : (string[])[],
             .. TunedKeys.Select(key => FormatTuned(result.Arm, key)),
         ]));
 
     /// <summary>runs.csv, with a row for each run and its result by each of the three definitions.</summary>
     /// <param name="withRecorded">Whether to add the label distance and the spectral gap, which formats 1 and 2 did not have.</param>
     public string Runs(bool withRecorded = true) => File(
-        "seed,status,measure,last_quarter,last,best" + (withRecorded ? $",{Recorded}" : ""),
+        "seed,status,measure,last_quarter,last,best" + (withRecorded ? $",{Recorded}" : "")
+            + (HasNeighbourhoods ? $",{Setting.NeighbourhoodDistance}" : ""),
         from result in results
         from run in result.Comparison.RunsOf(result.Arm)
         select Line(result.Arm,
@@ -59,6 +64,7 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
             $"{run.Seed}", result.Comparison.HasDiverged(run) ? "diverged" : run.Manifest.Status, Text(_measure.OutputName),
             .. Enum.GetValues<RunResultKind>().Select(kind => Number(result.Comparison.ScoreOf(run, kind)?.Value)),
             .. withRecorded ? [Number(run.Manifest.LabelDistance), Number(run.Manifest.SpectralGap)] : (string[])[],
+            .. HasNeighbourhoods ? [Number(run.Manifest.NeighbourhoodDistance)] : (string[])[],
         ]));
 
     /// <summary>Returns tuning.csv, with a row for each candidate of each tuned arm and setting.</summary>
@@ -124,6 +130,8 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
             header += ",rounds_ratio,rounds_ratio_low,rounds_ratio_high";
         if (_measure.IsGeometric)
             header += ",ratio,ratio_low,ratio_high";
+        if (HasNeighbourhoods)
+            header += $",{Setting.NeighbourhoodDistance}";
         return string.Join(',', TunedKeys.Select(Text).Prepend(header));
     }
 }

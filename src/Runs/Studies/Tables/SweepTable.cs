@@ -9,6 +9,9 @@ internal sealed class SweepTable : IStudyTable
     // The columns of a wider text table continue below it.
     private const int TableWidth = 100;
 
+    // A longer name of a row would push the columns into separate tables.
+    private const int MaxBaselineTitle = 24;
+
     private readonly StudyNumbers _numbers;
 
     /// <summary>Makes the table of a comparison.</summary>
@@ -84,6 +87,12 @@ internal sealed class SweepTable : IStudyTable
 
     private ComparisonOptions Options => Sweep.Comparisons[0].Options;
 
+    // The cell of that setting says "baseline".
+    private string DifferenceTitle =>
+        Sweep.ComparesAcrossBlocks && Sweep.BaselineTitle.Length > MaxBaselineTitle && Options.Format > StudyFile.FormatWithoutScoreChecks
+            ? "vs baseline"
+            : $"vs {Sweep.BaselineTitle}";
+
     private bool ShowsUploads => Sweep.Measure.Goal is null && Results.All(result => result.Arm.Origin?.ShowsUploads == true)
         && Results.GroupBy(result => result.Arm.Name, result => result.Row.BytesUp)
             .Any(bytes => bytes.Max() > (1 + StudyNotes.Slack) * bytes.Min());
@@ -111,7 +120,7 @@ internal sealed class SweepTable : IStudyTable
         var hasTarget = Options.Target is not null || Sweep.HasCommonStop;
         SweepRow?[] details =
         [
-            Sweep.Family == 0 || (name == Sweep.Baseline && Sweep.Names.Count > 1) ? null : Detail($"vs {Sweep.BaselineTitle}", Difference),
+            Sweep.Family == 0 || (name == Sweep.Baseline && Sweep.Names.Count > 1) ? null : Detail(DifferenceTitle, Difference),
             Detail(Sweep.OtherAccuracyTitle, result =>
                 result.Comparison.OtherAccuracies(result.Arm) is { } others ? _numbers.Summary(others) : null),
             ShowsUploads ? Detail(Uploads, result => NumberFormat.Bytes(result.Row.BytesUp)) : null,

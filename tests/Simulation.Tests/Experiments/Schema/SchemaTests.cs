@@ -40,7 +40,9 @@ public sealed class SchemaTests
     {
         if (record == typeof(OptionValues))
             return;
-        var keys = spec.Keys.Append(spec.SelectorKey).OfType<Option>().ToList();
+
+        // The record of a topology is shared with other sections, so its options hold the placement.
+        var keys = spec.Keys.Append(spec.SelectorKey).OfType<Option>().Where(key => key != NodePlacement.Option).ToList();
         var options = spec.Kinds.SelectMany(kind => kind.Options).Select(option => option.Name).ToHashSet();
         var names = record.GetProperties().Where(p => p.CanWrite && p.PropertyType != typeof(Catalogue)).Select(p => RecordBinder.SnakeCase(p.Name));
         Assert.Equal(keys.Select(key => key.Name).Order(), names.Where(name => name != "options" && !options.Contains(name)).Order());

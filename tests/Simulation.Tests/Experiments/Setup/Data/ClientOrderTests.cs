@@ -55,8 +55,8 @@ public sealed class ClientOrderTests : IDisposable
 
     [Theory]
     [InlineData("hierarchy", Edges)]
-    [InlineData("topology", Gossip, "topology={ kind: ring }")]
-    [InlineData("topology", Gossip, "topology={ kind: pairs, order: circle }")]
+    [InlineData("topology", Gossip, "topology={ kind: ring }", Attack)]
+    [InlineData("topology", Gossip, "topology={ kind: pairs, order: circle }", Attack)]
     [InlineData("participation.probabilities", "participation={ kind: bernoulli, probabilities: " + Halves + " }")]
     [InlineData("devices.seconds", "devices={ kind: durations, seconds: " + Halves + " }")]
     [InlineData("local.partial_work.per_client", "local.partial_work={ per_client: [1, 1, 1, 1, 1, 1, 3, 3, 3, 3, 3, 3] }")]
