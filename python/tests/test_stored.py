@@ -45,12 +45,13 @@ def copy_stored(version, folder):
     ("5864ecd0", "feedback", 1e-4),
     ("5864ecd0", "task", 1e-4),
     ("5864ecd0", "terms", 1e-4),
+    ("d3be95b8", "python-task", 1e-4),
 ])
 def test_an_interrupted_run_resumes_to_the_model_of_the_complete_one(tmp_path, version, name, tolerance):
     copy = copy_stored(version, tmp_path) / "python"
     [interrupted] = (copy / "interrupted" / name).iterdir()
     [complete] = (copy / "complete" / name).iterdir()
-    plugin = "plugin.py" if version in ("7d30e77a", "5864ecd0") else f"{name}.py"
+    plugin = "plugin.py" if version in ("7d30e77a", "5864ecd0", "d3be95b8") else f"{name}.py"
 
     code, output = call("resume", copy / "experiments" / plugin, interrupted, cwd=tmp_path)
 

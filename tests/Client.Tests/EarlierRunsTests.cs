@@ -10,7 +10,7 @@ public sealed class EarlierRunsTests : IDisposable
 
     public static TheoryData<string> CompleteRuns =>
     [
-        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473", "7d30e77a", "5864ecd0"]
+        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473", "7d30e77a", "5864ecd0", "d3be95b8"]
            from folder in Directory.GetDirectories(StoredData.Locate($"{version}/complete")).Order(StringComparer.Ordinal)
            where Path.GetFileName(folder) != ".data"
            select $"{version}/complete/{Path.GetFileName(folder)}",
@@ -40,9 +40,11 @@ public sealed class EarlierRunsTests : IDisposable
     [InlineData("4f601473", "study.zip")]
     [InlineData("7d30e77a", "study.zip")]
     [InlineData("5864ecd0", "study.zip")]
-    public async Task FinishedStudy_IsVerified(string version, string file)
+    [InlineData("d3be95b8", "study.zip")]
+    [InlineData("d3be95b8", "study.zip", "cost")]
+    public async Task FinishedStudy_IsVerified(string version, string file, string name = "finished")
     {
-        var study = _folder.Copy(StoredData.Locate($"{version}/studies/finished"), "study");
+        var study = _folder.Copy(StoredData.Locate($"{version}/studies/{name}"), "study");
 
         var (code, output, error) = await Captured.RunAsync("verify", Path.Combine(study, file));
 
@@ -124,6 +126,35 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText(Path.Combine(study, "table.csv")));
         Assert.All(runs, manifest => Assert.Equal("complete", Manifest.Read(manifest).Status));
         Assert.Equal(hadFloat32, runs.Select(manifest => Manifest.Read(manifest).HasFloat32Metrics));
+    }
+
+    [Slow]
+    [Fact]
+    public async Task InterruptedSweepOfFormat10_ResumesToTheTableOfTheFinishedOne()
+    {
+        const string Options = "--seeds 2 --vary algorithm.name=fedavg,fedspeed --vary local.steps=2,6 --measure gradient_norm "
+            + "--tune local.learning_rate=0.05,0.2 --tune-seeds 2 --keep-checkpoints";
+        var stored = StoredData.Locate("d3be95b8");
+        var study = _folder.Copy($"{stored}/studies/interrupted", "study");
+
+        var (code, _, error) = await Captured.RunAsync(["run", $"{stored}/experiments/arms.yaml", "--out", study, .. Options.Split(' ')]);
+
+        Assert.True(code == ExitCode.Done, error);
+        Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText($"{study}/table.csv"));
+    }
+
+    // The best round lies before the interruption, so its model must come from the checkpoint.
+    [Slow]
+    [Fact]
+    public async Task InterruptedRun_KeepsItsEarlierBestModel()
+    {
+        var run = Directory.GetDirectories(_folder.Copy(StoredData.Locate("d3be95b8/interrupted/best-early"), "runs/best-early")).Single();
+        var complete = Directory.GetDirectories(StoredData.Locate("d3be95b8/complete/best-early")).Single();
+
+        var (code, _, error) = await Captured.RunAsync("resume", run);
+
+        Assert.True(code == ExitCode.Done, error);
+        Assert.Equal(File.ReadAllBytes($"{complete}/best.safetensors"), File.ReadAllBytes($"{run}/best.safetensors"));
     }
 
     [Slow]

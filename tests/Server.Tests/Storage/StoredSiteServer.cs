@@ -115,7 +115,7 @@ public abstract class StoredSiteServer(string version) : IDisposable
     private protected static async Task Join(JoinRequest request) =>
         Assert.Equal(JoinEndReason.Complete, (await new Joiner(request).Run(CancellationToken.None)).Reason);
 
-    private static float[] ReadValues(string file) => [.. SafeTensorsReader.Read(file).SelectMany(tensor => tensor.Data.ToArray())];
+    private protected static float[] ReadValues(string file) => [.. SafeTensorsReader.Read(file).SelectMany(tensor => tensor.Data.ToArray())];
 
     private protected sealed class PostgresAndPyTorchFactAttribute() : ToolFactAttribute(PostgresFactAttribute.Missing ?? PyTorch.Missing);
 }

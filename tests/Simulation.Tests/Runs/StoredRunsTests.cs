@@ -23,6 +23,7 @@ public sealed class StoredRunsTests : IDisposable
         AddArchive("4f601473", "held-out", "module-loss", "table-auto", "table-bare", "table-gossip");
         AddArchive("7d30e77a", "findings", "gap-markers", "measured-devices", "module-inputs", "node-samples");
         AddArchive("5864ecd0", "float32-metrics", "mixed-metrics", "partial-work", "self-loops", "unequal-sizes");
+        AddArchive("d3be95b8", "best-early", "best-late", "landscape", "named-nodes", "node-times", "upload-clients");
         return runs;
 
         void AddArchive(string version, params string[] names)
