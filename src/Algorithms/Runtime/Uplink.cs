@@ -41,9 +41,11 @@ internal sealed class Uplink(Link link, Vector? error, RandomKey key) : IUploadS
     public static Packet Open(Link link, Packet packet, Vector like, RandomKey key)
     {
         var dense = DenseEncoding.Instance;
-        if (link.Compressor is null || packet.Size == dense.Size(like.Length))
+        if (packet.Size == dense.Size(like.Length))
             return packet.Open(dense, like);
-        var encoding = link.Compressor.Encoding(like.Length, key);
+        var encoding = link.Compressor?.Encoding(like.Length, key);
+        if (encoding is null || encoding.Size(like.Length) == dense.Size(like.Length))
+            encoding = dense;
         return packet.Size == 2L * encoding.Size(like.Length) ? packet.OpenJoined(encoding, like) : packet.Open(encoding, like);
     }
 
