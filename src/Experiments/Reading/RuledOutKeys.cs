@@ -46,17 +46,24 @@ internal sealed class RuledOutKeys(ErrorList faults)
         foreach (var entry in ignored)
             ReportMisspeltKeys(entry, options[entry.Key], path);
 
-        // An option such as mu has different meanings in different algorithms.
-        var formerName = (selector.ValueInFile as ScalarNode)?.Text ?? kind.Name;
-        MapEntry[] kept = kind is AlgorithmEntry && formerName != kind.Name ? [.. ofFile.Except(ignored)] : [];
+        var formerName = (selector.ValueInFile as ScalarNode)?.Text ?? spec.DefaultKind ?? kind.Name;
+        var former = spec.Kinds.FirstOrDefault(other => other.Name == formerName);
+        MapEntry[] kept = [.. ofFile.Except(ignored).Where(entry => ChangesMeaning(entry.Key, former, kind))];
         if (ignored.Length == 0 && kept.Length == 0)
             return map;
         var note = $"{SectionReader.Join(path, selector.Key)}={kind.Name} {DescribeOptions(ignored, kept, formerName)}.";
-        var former = spec.Kinds.FirstOrDefault(other => other.Name == formerName);
         if (former is AlgorithmEntry { HidesClients: true } && kind is AlgorithmEntry { HidesClients: false })
             note += $" Unlike {formerName}, {kind.Name} provides no differential privacy.";
         _effects.Add(new(ListKeys(ignored, path), note));
         return map with { Entries = [.. map.Entries.Except(ignored)] };
+    }
+
+    // For example, p is the probability of rewiring in one graph, and that of each edge in another.
+    private static bool ChangesMeaning(string option, Kind? former, Kind kind)
+    {
+        var before = former?.Options.FirstOrDefault(one => one.Name == option);
+        var after = kind.Options.FirstOrDefault(one => one.Name == option);
+        return before is not null && before.Summary != after?.Summary;
     }
 
     // An ignored section is not read, because the files that it names need not exist.
