@@ -23,6 +23,7 @@ BASE = {
 RING = {"topology": {"kind": "ring"}}
 ONE_STEP = {"local": {**SGD, "steps": 1}}
 ADAM = {"local": {**SGD, "learning_rate": 0.01, "optimizer": {"kind": "adam", "keep_state": True}}}
+KEPT_MOMENTUM = {"local": {**SGD, "optimizer": {"kind": "momentum", "keep_state": True}}}
 NORMED = {"model": {"kind": "normed", "cpu_backend": "python"}}
 FEDBN = {"model": {**NORMED["model"], "parts": {"personal": "2.*"}}}
 FEDPROTO = {
@@ -55,6 +56,7 @@ PAIRS = {
     "choco-task": ({**RING, **task("Blobs")}, {**named("Choco"), **top("TopK")}, CHOCO),
     "buffers": (NORMED, {**named("Mixer"), "topology": {"kind": "Ring"}}, {**named("dfedavg"), **RING}),
     "momentum": ({**NORMED, **RING, "local": {**SGD, "momentum": 0.9}}, named("Mixer"), named("dfedavg")),
+    "kept-optimiser": ({**NORMED, **RING, **KEPT_MOMENTUM}, named("Mixer"), named("dfedavg")),
     "own-optimiser": ({**RING, **task("AdamBlobs")}, named("Mixer"), named("dfedavg")),
     "push-sum": ({**ONE_STEP, "topology": {"kind": "Funnel"}}, named("PushSum"), named("sgp")),
     "econtrol": ({**ONE_STEP, **named("econtrol"), "rounds": 10}, top("TopK"), top("top_k")),

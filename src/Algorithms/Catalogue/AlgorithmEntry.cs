@@ -21,7 +21,7 @@ public enum CompressionUse
     /// <summary>Either direction can be compressed, with optional error feedback.</summary>
     Optional,
 
-    /// <summary>The algorithm applies the compressor itself. <c>up</c> names the compressor and is required.</summary>
+    /// <summary>The algorithm applies the compressor itself. <c>up</c> names it; without one, nothing is compressed.</summary>
     Own,
 
     /// <summary>The algorithm has built-in compression or none at all. The section is rejected.</summary>

@@ -91,8 +91,6 @@ internal static class AlgorithmTraits
             v.Forbid($"adversarial examples need gradients, but {name} uses only loss values; remove this key", "local.adversarial");
         if (!entry.TakesOptimizer && !entry.IsPushSum)
             v.Forbid($"a schedule by step is not supported with {name}; use round", "local.schedule.clock");
-        if (!v.HasServer && !entry.KeepsOptimizer)
-            v.Forbid($"the nodes of {name} do not keep optimiser state; use false", "local.optimizer.keep_state");
         if (!entry.HasOwnRate)
             return;
         v.Forbid($"{name} adapts its own learning rate; remove this key", "local.learning_rate_decay", "local.schedule");

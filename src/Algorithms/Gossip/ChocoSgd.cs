@@ -14,6 +14,7 @@ internal sealed class ChocoSgd(double consensusStep, ICompressor compressor) : I
         [Option.Positive("consensus_step", null, "Consensus step size ζ.") with { Max = 1, Example = "0.3" }],
         (o, s) => Create(o.Number("consensus_step"), s.Up.Compressor ?? new Identity(), s))
     {
+        TakesOptimizer = true,
         NeedsFixedTopology = true,
         BookkeepingOf = _ => Bookkeeping.SumsMessages,
         Objective = GlobalObjective.Clients,

@@ -12,6 +12,7 @@ internal sealed class DPsgd : IGossipAlgorithm<NodeState, NodeMessage>
         [],
         (_, s) => GossipRuntime.Of(new DPsgd(), s))
     {
+        TakesOptimizer = true,
         TakesRowStochastic = true,
         Objective = GlobalObjective.Clients,
         Implementation = typeof(DPsgd),

@@ -28,8 +28,8 @@ internal static class LocalSchema
                     .. Optimizer.Key.Section!.Keys, Sharpness.Sam, Sharpness.Extragradient,
                     Option.Flag(
                         "keep_state", false,
-                        "Whether each client keeps its optimiser state from one round to the next. With the algorithms diloco and "
-                            + "noloco, the default is true."),
+                        "Whether each client or node keeps its optimiser state from one round to the next. With the algorithms diloco "
+                            + "and noloco, the default is true."),
                 ],
             },
         },

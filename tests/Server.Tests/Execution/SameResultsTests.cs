@@ -170,6 +170,10 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
             yaml => Assert.Equal(7, VersionOf(yaml)));
         Assert.Equal(10, VersionOf(Digits.Of("scaffold") + "\nattack: { kind: label_flip, count: 1 }"));
         Assert.Equal(10, VersionOf(Digits.Of("dfedsam") + "\naggregation: { kind: median }"));
+        Assert.Equal(30, VersionOf(Digits.Of("dfedavg").Replace("0.05 }", "0.05, optimizer: { kind: momentum, keep_state: true } }")));
+        Assert.Equal(30, VersionOf(Digits.Of("dpsgd").Replace("0.05 }", "0.05, optimizer: { kind: momentum } }")));
+        Assert.Equal(30, VersionOf(Digits.Of("choco_sgd").Replace("0.05 }", "0.05, schedule: { kind: cosine, clock: step } }")));
+        Assert.Null(VersionOf(Digits.Of("noloco").Replace("0.05 }", "0.05, optimizer: { kind: adam } }")));
         Assert.Null(VersionOf(Digits.Of("fedvarp")));
         Assert.All(SixExperiments.Of(rounds: 2), yaml => Assert.Null(VersionOf(yaml)));
         Assert.All(_topologies, yaml => Assert.Equal(6, VersionOf(yaml)));

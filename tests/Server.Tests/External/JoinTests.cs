@@ -66,9 +66,11 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
     [InlineData("fedau")]
     [InlineData("dfedsam")]
     [InlineData("fedavg", ", parts: { personal: 1 }")]
-    public async Task AServerThatRestarts_IsFoundAgain_ToTheSameHashes(string algorithm, string parts = "")
+    [InlineData("dpsgd", "", ", optimizer: { kind: momentum, keep_state: true }")]
+    public async Task AServerThatRestarts_IsFoundAgain_ToTheSameHashes(string algorithm, string parts = "", string optimizer = "")
     {
-        var yaml = Digits.Of(algorithm, rounds: 8).Replace("[16]", "[16]" + parts, StringComparison.Ordinal);
+        var yaml = Digits.Of(algorithm, rounds: 8).Replace("[16]", "[16]" + parts, StringComparison.Ordinal)
+            .Replace("rate: 0.05", "rate: 0.05" + optimizer, StringComparison.Ordinal);
         var expected = Digits.InProcess(yaml);
         var port = FreePort.Next();
         var host = await FederationHost.Start(Folder("server"), port, hold: new(lastRound: 2));

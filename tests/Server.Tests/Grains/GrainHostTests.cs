@@ -54,6 +54,9 @@ public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo
     [InlineData("fedavg", "evaluation: { personalised: true, client_test_fraction: 0.2, fine_tune: { steps: 2, learning_rate: 0.1 } }")]
     [InlineData("fedavg", "local: { steps: 2, batch_size: 16, learning_rate: 0.05, privacy: { kind: dicesgd, clip: 1, error_clip: 1, noise_multiplier: 0.1, accounting: none } }")]
     [InlineData("fedavg", "local: { steps: 2, batch_size: 16, learning_rate: 0.05, optimizer: { kind: adam, keep_state: true } }")]
+    [InlineData(
+        "dfedsam", "local: { steps: 1, batch_size: 16, learning_rate: 0.05, optimizer: { kind: adam, keep_state: true } }",
+        "participation: { kind: uniform, count: 4 }")]
     [InlineData("fedavg", "data: { source: digits, clients: 6, normalise: true, augment: { flip: true, crop: 1 } }")]
     [InlineData(
         "fedavg", "local: { steps: 2, batch_size: 16, learning_rate: 0.05, adversarial: { radius: 0.1, steps: 2, random_start: true } }",

@@ -77,6 +77,14 @@ public sealed class SpreadRunsTests : IAsyncLifetime, IDisposable
         Assert.InRange(fetches, fetchesPerMessage * Messages, fetchesPerMessage * (Messages + repeats));
     }
 
+    [Fact]
+    public async Task NodesOnTwoSilos_KeepTheirOptimiserState()
+    {
+        var yaml = Describe("dfedsam", rounds: 5).Replace("rate: 0.05", "rate: 0.05, optimizer: { kind: momentum, keep_state: true }");
+
+        Assert.Equal(Digits.InProcess(yaml).FinalHash, (await One.End(await One.Begin(yaml))).FinalHash);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -13,6 +13,8 @@ internal sealed class SteppedRun(RunSetup setup)
 
     public double[] Model => Widen(_engine.Models.Model);
 
+    public double[][] NodeModels => [.. Enumerable.Range(0, setup.Clients).Select(node => Widen(setup.Gossip.Model(ReadState(node))))];
+
     public static double Distance(double[] a, double[] b) => Math.Sqrt(a.Zip(b, (x, y) => (x - y) * (x - y)).Sum());
 
     public static double Norm(double[] a) => Math.Sqrt(a.Sum(x => x * x));
@@ -29,10 +31,15 @@ internal sealed class SteppedRun(RunSetup setup)
         Dictionary<string, double[]> sums = [];
         if (typeof(RoundEngine).GetProperty("Server", Hidden)!.GetValue(_engine) is FederatedServer server)
             AddVectors(sums, "server", setup.Federated.Server.Decode(server.Encode()), weight: 1);
-        var executor = (IExecutor)typeof(RoundEngine).GetField("_executor", Hidden)!.GetValue(_engine)!;
         for (var client = 0; client < setup.Clients; client++)
-            AddVectors(sums, "mean", executor.StateOf(client) ?? setup.Runtime.InitRow(client), 1.0 / setup.Clients);
+            AddVectors(sums, "mean", ReadState(client), 1.0 / setup.Clients);
         return sums;
+    }
+
+    private object ReadState(int client)
+    {
+        var executor = (IExecutor)typeof(RoundEngine).GetField("_executor", Hidden)!.GetValue(_engine)!;
+        return executor.StateOf(client) ?? setup.Runtime.InitRow(client);
     }
 
     private static double[] Widen(Vector vector) => Array.ConvertAll(vector.ToArray(), value => (double)value);

@@ -7,7 +7,7 @@ internal static class ParameterGroupSetup
     private static readonly string[] _withRateFactors =
     [
         "fedsam", "fedspeed", "feddyn", "fedsmoo", "fedacg", "fedasync", "fednova", "fedntd", "moon", "ditto", "dfedsam", "dfedavgm",
-        "dpsgd", "choco_sgd", "sgp", "adam", "onebit_adam",
+        "sgp", "adam", "onebit_adam",
     ];
 
     /// <summary>Returns the options with the groups of the shared and the personal tensors.</summary>
