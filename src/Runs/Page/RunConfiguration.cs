@@ -15,8 +15,7 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
     {
         var keys = Configuration.Of(text).DistinctBy(key => key.Name).Select(key => new ConfiguredKey(key.Name, key.Value)).ToArray();
         var values = keys.ToDictionary(key => key.Name, key => key.Value);
-        var root = ExperimentSchema.Root(Catalogue.BuiltIn);
-        var parts = keys.ToLookup(key => IsOfTheMachine(key.Name) || IsDefault(root, key, "", values));
+        var parts = keys.ToLookup(key => IsOfTheMachine(key.Name) || IsDefault(key, values));
         return new([.. parts[false]], [.. parts[true]]);
     }
 
@@ -27,11 +26,10 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
         if (FormatYaml(keys) != text)
             return text;
         var values = keys.ToDictionary(key => key.Name, key => key.Value);
-        var root = ExperimentSchema.Root(Catalogue.BuiltIn);
 
         // Each section keeps its first key, because a section with only defaults can turn a feature on.
         var firsts = keys.DistinctBy(key => key.Name[..(key.Name.LastIndexOf('.') + 1)]).ToHashSet();
-        var chosen = keys.Where(key => firsts.Contains(key) || !IsDefault(root, key, "", values));
+        var chosen = keys.Where(key => firsts.Contains(key) || !IsDefault(key, values));
         return FormatYaml(chosen.Where(key => key.Name != "output.directory"));
     }
 
@@ -86,24 +84,8 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
     private static bool IsOfTheMachine(string key) => key == "device" || (key != "seed" && Configuration.IsIdle(key));
 
     // What the schema does not know, as of a user's program, somebody has written.
-    private static bool IsDefault(SectionSpec spec, ConfiguredKey key, string prefix, Dictionary<string, string> values)
-    {
-        var name = key.Name[prefix.Length..].Split('.')[0];
-        if (Find(spec, name, prefix, values) is not { } option)
-            return false;
-        var path = prefix + name;
-        if (path.Length < key.Name.Length)
-            return option.Section is { } section && IsDefault(section, key, $"{path}.", values);
-        return !option.Required && ResolvedExperimentWriter.DefaultOf(option) == key.Value;
-    }
-
-    private static Option? Find(SectionSpec spec, string name, string prefix, Dictionary<string, string> values)
-    {
-        var selector = spec.SelectorKey;
-        var kind = selector is null ? null : values.GetValueOrDefault(prefix + selector.Name, spec.DefaultKind ?? "");
-        var options = spec.Kinds.FirstOrDefault(known => known.Name == kind)?.Options ?? [];
-        return name == selector?.Name ? selector : options.Concat(spec.Keys).FirstOrDefault(option => option.Name == name);
-    }
+    private static bool IsDefault(ConfiguredKey key, Dictionary<string, string> values) =>
+        SchemaLookup.FindOption(key.Name, values) is { Required: false } option && ResolvedExperimentWriter.DefaultOf(option) == key.Value;
 }
 
 /// <summary>A key of an experiment file.</summary>

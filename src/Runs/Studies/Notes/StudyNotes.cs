@@ -39,6 +39,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
     public IEnumerable<StudyNote> Warnings() =>
     [
         .. StudyNote.RankAll(NoteRank.Invalid, [.. Caveats(), .. Doubts()]),
+        .. IdenticalTraining.CompareArms(comparison),
         .. DescribeOtherData(),
         .. StudyNote.RankAll(NoteRank.Warning, SiteTraining.DescribeMissedUpdates(comparison)),
         .. _verdicts.Collect(),
@@ -231,9 +232,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             yield return note;
         foreach (var row in comparison.Rows)
         {
-            if (row.IsSame)
-                yield return $"{row.Name} is bit-identical to {Baseline.Name}; check that its options take effect.";
-            else if (row.Results is null && row.Unusable is null)
+            if (row.Results is null && row.Unusable is null)
                 yield return $"{row.Name}: no evaluation in the scored part of the run; evaluate more often, or use --result last.";
         }
 

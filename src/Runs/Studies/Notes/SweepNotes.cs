@@ -11,6 +11,7 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
     [
         .. UnscoredRounds.Collect(sweep.Comparisons, numbers),
         .. FindingNotes.Collect(sweep.Comparisons),
+        .. IdenticalTraining.CompareSettings(sweep),
         .. StudyNote.RankAll(NoteRank.Detail, DescribeUnusedKeys()),
         .. StudyNote.RankAll(NoteRank.Confounded, DescribeUnequalRounds()),
         .. OfSettings(),
@@ -115,6 +116,7 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
             comparison.Arms[0].Name == sweep.Names[0] ? [] : [$"{sweep.Baseline} was not run, so there are no differences."]),
         .. new StudyNotes(comparison, numbers).Warnings(),
         .. StudyNote.RankAll(NoteRank.Detail, new StudyNotes(comparison, numbers).DescribeMethod()),
+        .. IdenticalTraining.CompareCandidates(comparison.Arms),
         .. StudyNote.RankAll(NoteRank.Confounded, Search.Caveats(comparison.Arms)),
         .. StudyNote.RankAll(NoteRank.Provisional, TuningTies.Describe(comparison.Arms)),
     ];

@@ -292,6 +292,10 @@ internal sealed record TrialResult(IReadOnlyDictionary<string, string> Values, d
     /// <summary>Whether it has no result because a run ended at chance level, which the measure would reward.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LearnedNothing { get; init; }
+
+    /// <summary>The index of the first trial, if that is another one, whose runs agree with these. It is null before format 11.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? SameAs { get; init; }
 }
 
 /// <summary>What a search found for an arm.</summary>
@@ -308,4 +312,12 @@ internal sealed record TuningResult(IReadOnlyDictionary<string, string> Chosen, 
     public double? TieMargin { get; init; }
 
     public bool IsChosen(TrialResult trial) => new Setting(trial.Values) == new Setting(Chosen);
+
+    /// <summary>Returns the values of the first trial that trained the same model, which may be this one.</summary>
+    public Setting FindOriginal(TrialResult trial) => new((Tried.ElementAtOrDefault(trial.SameAs ?? -1) ?? trial).Values);
+
+    /// <summary>Returns the trials that trained the same model as the chosen one, including that one.</summary>
+    public TrialResult[] ListTwinsOfChosen() => Tried.FirstOrDefault(IsChosen) is { } chosen
+        ? [.. Tried.Where(trial => FindOriginal(trial) == FindOriginal(chosen))]
+        : [];
 }

@@ -206,7 +206,8 @@ internal sealed class StudyRun
     private HashSet<string> FilledColumns =>
         field ??= [.. _values.Where(column => column.Value.Any(value => value is not null)).Select(column => column.Key)];
 
-    private double?[] ReadScores(Measure measure) => ValuesOf(measure.ChooseColumn(IsEvaluated));
+    /// <summary>Returns the value of a metric in each round.</summary>
+    public double?[] ReadScores(Measure measure) => ValuesOf(measure.ChooseColumn(IsEvaluated));
 
     private bool IsEvaluated(string column) => FilledColumns.Contains(column);
 

@@ -79,6 +79,7 @@ internal sealed class StudyTable : IStudyTable
            select new StudyNote(NoteRank.Detail, difference.Describe(Comparison.Arms)) { Difference = difference.Name },
         .. _notes,
         .. StudyNote.RankAll(NoteRank.Result, DescribesTuning ? Search.Choices(Comparison.Arms) : []),
+        .. DescribesTuning ? IdenticalTraining.CompareCandidates(Comparison.Arms) : [],
         .. StudyNote.RankAll(NoteRank.Confounded, DescribesTuning ? Search.Caveats(Comparison.Arms) : []),
         .. StudyNote.RankAll(NoteRank.Provisional, DescribesTuning ? TuningTies.Describe(Comparison.Arms) : []),
     ];

@@ -96,8 +96,10 @@ internal static class Search
         var ranked = finished.ToLookup(i => Comparability.OtherUnit(metric, keys[i], unit));
         var result = measure.Best(ranked[null].Select(i => results[i]!.Value));
         var best = arm.Distinct[ranked[null].First(i => results[i] == result)];
-        var tried = arm.Distinct.Select((one, i) => DescribeTrial(new(one.Values, results[i]), runs[i], measure, format));
-        return (best, new(best.Values, [.. tried])
+        TrialResult[] tried = [.. arm.Distinct.Select((one, i) => DescribeTrial(new(one.Values, results[i]), runs[i], measure, format))];
+        if (format > StudyFile.FormatWithoutScoreChecks)
+            MarkTwins(tried, RunAgreement.FindGroups(finished, i => runs[i], measure));
+        return (best, new(best.Values, tried)
         {
             Unranked = ranked.Select(group => group.Key).FirstOrDefault(key => key is not null),
         });
@@ -144,12 +146,21 @@ internal static class Search
         var keys = arms.SelectMany(arm => arm.Tuning.Chosen.Keys).Distinct();
         foreach (var warning in keys.Select(key => WarningOf(key, tried)).OfType<string>())
             yield return warning;
-        foreach (var note in arms.SelectMany(arm => NotesOn(arm.Tuning, arm.IsPrivate).Select(note => $"{arm.Arm}: {note}")))
+        foreach (var note in arms.SelectMany(arm => NotesOn(arm.Tuning, arm.Runs).Select(note => $"{arm.Arm}: {note}")))
             yield return note;
         var (fewest, most) = (arms.Min(arm => arm.Tuning.Tried.Count), arms.Max(arm => arm.Tuning.Tried.Count));
         var others = arms.Where(arm => arm.Tuning.Tried.Count < most).Select(arm => arm.Arm);
         if (fewest < most)
             yield return $"Fewer values were tried for {string.Join(", ", others)} than for the others.";
+    }
+
+    private static void MarkTwins(TrialResult[] trials, int[][] groups)
+    {
+        foreach (var same in groups)
+        {
+            foreach (var twin in same[1..])
+                trials[twin] = trials[twin] with { SameAs = same[0] };
+        }
     }
 
     private static TrialResult DescribeTrial(TrialResult trial, StudyRun[] runs, Measure measure, int format)
@@ -182,36 +193,27 @@ internal static class Search
         double FindBest(StudyRun run) => metric.Best(run.Curve(metric, goal.Cost).Select(point => point.Value));
     }
 
-    private static (string Arm, TuningResult Tuning, bool IsPrivate)[] Tuned(IReadOnlyList<Arm> arms) =>
+    private static (string Arm, TuningResult Tuning, IReadOnlyList<StudyRun> Runs)[] Tuned(IReadOnlyList<Arm> arms) =>
     [
         .. from arm in arms
            where arm.Origin?.Tuning is not null
-           select (arm.Name, arm.Origin!.Tuning!, arm.Runs.Any(run => run.Manifest.Privacy is not null)),
+           select (arm.Name, arm.Origin!.Tuning!, arm.Runs),
     ];
 
-    private static IEnumerable<string> NotesOn(TuningResult found, bool isPrivate)
+    private static IEnumerable<string> NotesOn(TuningResult found, IReadOnlyList<StudyRun> runs)
     {
         if (found.Unranked is { } unit)
             yield return $"{unit} changes what the loss measures, so its values cannot be ranked, and only one was considered.";
-        foreach (var (key, value) in found.Chosen.Where(chosen => WarningOf(chosen.Key) is null))
+        foreach (var key in found.Chosen.Keys.Where(key => WarningOf(key) is null))
         {
-            if (EndOf(found, key) is var (end, further))
-                yield return $"the best {key}, {value}, is the {end} value tried; try {further} values.";
+            if (GridEdges.Describe(found, key, runs[0].Keys) is { } advice)
+                yield return advice;
         }
 
-        if (isPrivate)
+        if (runs.Any(run => run.Manifest.Privacy is not null))
             yield return "ε covers a single run and does not include the hyperparameter search.";
     }
 
     private static Dictionary<string, string> KeysOf(Experiment experiment) =>
         Configuration.Of(ResolvedExperimentWriter.Write(experiment, path => path)).DistinctBy(key => key.Name).ToDictionary();
-
-    private static (string End, string Further)? EndOf(TuningResult found, string key)
-    {
-        var values = found.Tried.Select(tried => Setting.NumberOf(tried.Values[key])).Distinct().ToArray();
-        return values.Length < 2 || values.Contains(null) ? null
-            : Setting.NumberOf(found.Chosen[key]) == values.Max() ? ("largest", "larger")
-            : Setting.NumberOf(found.Chosen[key]) == values.Min() ? ("smallest", "smaller")
-            : null;
-    }
 }

@@ -34,8 +34,8 @@ internal static class TuningTies
         var best = tuning.Tried.FirstOrDefault(tuning.IsChosen)?.Result ?? double.NaN;
         return
         [
-            .. from trial in tuning.Tried
-               where !tuning.IsChosen(trial) && trial.Result is not null
+            .. from trial in tuning.Tried.Except(tuning.ListTwinsOfChosen())
+               where trial.Result is not null
                where Math.Abs(trial.Result!.Value - best) <= tuning.TieMargin + (Rounding * Math.Abs(best))
                let labels = new Setting(trial.Values).Labels
                select labels.Count == 1 ? labels[0] : $"({string.Join(", ", labels)})",

@@ -66,7 +66,7 @@ public sealed class StudyTableTests : IDisposable
         var table = new StudyTable(comparison).ToString();
 
         Assert.Equal(["baseline", "same", ""], comparison.Rows.Select(row => row.Verdict));
-        Assert.Contains("same is bit-identical to fedavg; check that its options take effect.", table);
+        Assert.Contains("fedavg and same trained the same model, up to rounding;", table);
         Assert.Contains("1 of 2 diverged", table);
     }
 
