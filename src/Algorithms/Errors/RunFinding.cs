@@ -50,6 +50,7 @@ internal static class Topics
     public const string ChangedInputs = "changed_inputs";
     public const string Diverged = "diverged";
     public const string MissedUpdates = "missed_updates";
+    public const string NoEffect = "no_effect";
     public const string OtherBuild = "other_build";
     public const string Overrides = "overrides";
     public const string PlugIn = "plug_in";

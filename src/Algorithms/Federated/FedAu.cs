@@ -79,6 +79,8 @@ internal sealed class FedAu(int? cutoff, double serverRate)
                 + "current round.",
             "A client that participates for the first time has ω_i = 1, or ω_i = K if it has missed at least K rounds.",
             "The sum is divided by the total number of clients N, not by the number of participants.",
+            "A weight is at most K, so a client with the probability p counts with 1 − (1 − p)^K of its share. If clients are much rarer "
+                + "than once in K rounds, the steps become tiny, and a finding suggests a larger `server_learning_rate`.",
         ],
     };
 }

@@ -185,8 +185,8 @@ internal static class OneCycle
             {
                 DefaultText = "true if the optimiser has momentum",
             },
-            Option.Decay("base_momentum", 0.85, "Momentum at the peak learning rate."),
-            Option.Decay("max_momentum", 0.95, "Momentum at the start and end of the cycle."),
+            Option.Decay("base_momentum", 0.85, "Momentum at the peak learning rate, if the optimiser has momentum."),
+            Option.Decay("max_momentum", 0.95, "Momentum at the start and end of the cycle, if the optimiser has momentum."),
             RateSchedule.Total with { Summary = "Length T of the cycle, in rounds." },
         ],
         Create);

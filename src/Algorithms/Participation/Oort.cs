@@ -11,12 +11,12 @@ internal sealed class Oort(Population population, OptionValues options)
         "Prefers clients that reported large losses and finish quickly, and explores clients that have not yet participated.",
         [
             CountOption,
-            Option.NonNegative("penalty", 2, "Exponent α of the penalty on clients that are slower than the preferred duration."),
-            Option.Count("percentile", 10, "Initial percentile p of the clients' durations that is the preferred duration.", min: 0) with
+            Option.NonNegative("penalty", 2, "With devices: exponent α of the penalty on clients that exceed the preferred duration."),
+            Option.Count("percentile", 10, "With devices: the preferred duration, as an initial percentile p of all clients.", min: 0) with
             {
                 Max = 100,
             },
-            Option.Count("pacer_rounds", 20, "Rounds W between adjustments of the percentile."),
+            Option.Count("pacer_rounds", 20, "With devices: rounds W between adjustments of the percentile."),
         ],
         (o, population) => new Oort(population, o))
     { Traits = [.. LossTraits, Trait.SampleLosses.Needed], Validate = Validate, IsMethod = true };

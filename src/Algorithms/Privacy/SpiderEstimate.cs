@@ -14,7 +14,7 @@ internal sealed class SpiderEstimate(OptionValues privacy)
     public static Kind Kind { get; } = new(
         "spider", "Private SpiderBoost, which adds noise to differences of gradients (Arora et al., ICML 2023).",
         [
-            Option.Count("period", 5, "Number q of steps after which the estimate restarts from a DP-SGD gradient."),
+            Option.Count("period", 5, "The estimate restarts from a DP-SGD gradient in every round, and after every q steps."),
             Option.Positive("smoothness", null, "Smoothness L₁: a per-sample difference is clipped to L₁ times the last step's length."),
         ])
     { GradientFactor = 2 };

@@ -102,7 +102,8 @@ public sealed record RunSetup
     [
         .. Experiment.OverrideEffects.Notes, .. InputNotes,
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.Rules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
-        .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere, .. DeviceNotes,
+        .. IdleKeys.List(this).Select(idle => idle.Text), .. TrainingNotes.Collect(this),
+        .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere, .. DeviceNotes,
         .. Time?.Times?.Network?.Edges?.Notes ?? [], .. CorrectionRecord.DescribeMissing(this),
         .. BookkeepingNotes.CollectNotes(this), .. AggregationNotes.Collect(this), .. ConvergenceNotes.Collect(this), .. GraphConversions,
         .. SmallModelNotes,

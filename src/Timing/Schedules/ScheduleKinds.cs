@@ -113,7 +113,8 @@ public static class ScheduleKinds
             [
                 Option.Count("size", null, "Buffer size: the number of updates per aggregation."),
                 Option.Choice(
-                    "refill", "arrival", "When the next client starts: as soon as an update arrives, or after the aggregation.", "arrival",
+                    "refill", "arrival",
+                    "With concurrency: when the next client starts, as soon as an update arrives or after the aggregation.", "arrival",
                     "aggregation"),
                 Concurrency,
             ],

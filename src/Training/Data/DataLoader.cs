@@ -30,7 +30,7 @@ public static class DataLoader
         var train = isRegression ? changed.AsTargets() : changed;
         var test = isRegression ? data.Test?.AsTargets() : data.Test;
         var spacing = options.IntegerOrNull("loss_samples") is { } most ? SpacingOf(partition, train, most) : 1;
-        return new(train, test, partition)
+        var loaded = new FederatedData(train, test, partition)
         {
             ClassNames = isRegression ? null : data.ClassNames,
             Columns = data.Columns,
@@ -43,7 +43,7 @@ public static class DataLoader
             NeedsLaterReader = data.NeedsLaterReader,
             AmbiguousColumns = read.AmbiguousColumns,
             HasTestFilesInPath = read.HeldOut is { Found.Count: > 0 },
-            Notes = [.. data.Notes, .. data.Conversions, .. partition.Conversions, .. NotesOf(source, options, read, spacing)],
+            Notes = [.. data.Notes, .. data.Conversions, .. partition.Conversions, .. NotesOf(read, spacing)],
             Findings = data.Findings,
             Conversions = [.. data.Conversions, .. partition.Conversions],
             LossSpacing = spacing,
@@ -53,6 +53,7 @@ public static class DataLoader
             ClientTests = tests is null ? null : new(test!, tests),
             Upper = data.Upper is { } upper && isRegression ? upper with { Samples = upper.Samples.AsTargets() } : data.Upper,
         };
+        return loaded.AddFindings(CheckTestFraction(source, options, read));
     }
 
     /// <summary>Loads the training samples of one client that holds data of its own: all of them, in the order of the file, with their
@@ -97,18 +98,23 @@ public static class DataLoader
         };
     }
 
-    private static IEnumerable<string> NotesOf(Kind source, OptionValues options, SourceData read, int spacing)
+    private static IEnumerable<string> NotesOf(SourceData read, int spacing)
     {
         foreach (var note in read.HeldOut?.ListNotes("data.test_path") ?? [])
             yield return note;
         if (spacing > 1)
             yield return $"data.loss_samples: train_loss is estimated from one in every {spacing} samples of each client.";
+    }
+
+    private static RunFinding[] CheckTestFraction(Kind source, OptionValues options, SourceData read)
+    {
+        const string Text = "data.test_fraction: has no effect, because the dataset has its own test samples; remove it";
 
         // The text source applies test_fraction itself, so it always returns test samples.
         var hasOwnTest = read.Samples.IsText ? options["test_path"] is not null : read.Test is not null;
         var usual = source.Options.FirstOrDefault(option => option.Name == SourceOptions.TestFraction.Name)?.Default;
-        if (hasOwnTest && options.NumberOrNull("test_fraction") is > 0 and var share && !share.Equals(usual))
-            yield return "data.test_fraction: has no effect, because the dataset has its own test samples";
+        var isSet = options.NumberOrNull("test_fraction") is > 0 and var share && !share.Equals(usual);
+        return hasOwnTest && isSet ? [new(Severities.Warning, Topics.NoEffect, Text)] : [];
     }
 
     private static int SpacingOf(ClientPartition partition, Dataset train, int most) =>

@@ -1,56 +1,114 @@
+using System.Collections.Concurrent;
 using System.IO.Compression;
-using System.Text;
 
 namespace Starling.Simulation.Tests.Generated;
 
-/// <summary>An accepted key changes a result, or a note says that it does not.</summary>
-internal static class KeyEffects
+/// <summary>Checks that an accepted key changes a result or gets a finding, and that such a finding is true. Thread-safe.</summary>
+internal sealed class KeyEffects(Workbench bench)
 {
+    // Rounding errors grow in the longer runs.
+    private const double LaterRounding = 1e-5;
+
     // A short run may show no effect by chance.
     private static readonly string[][] _retries = [["seed=1", "rounds=30"], ["seed=2", "rounds=30"], ["seed=3", "rounds=60"]];
 
-    /// <summary>Checks the features of a finished run. Thresholds and rates inside a section are left out, as a run may never reach them.</summary>
-    public static IEnumerable<string> Check(Workbench bench, Combination combination, RunSetup setup, Run run)
+    private readonly ConcurrentDictionary<string, Lazy<LoadedRun?>> _bySets = [];
+    private readonly ConcurrentDictionary<string, Lazy<RunResults>> _byHash = [];
+    private readonly ConcurrentDictionary<Exemption, bool> _used = [];
+
+    /// <summary>The exemptions that a check has needed.</summary>
+    public ICollection<Exemption> UsedExemptions => _used.Keys;
+
+    /// <summary>Adds a feature with its prerequisites. Returns null if it is rejected.</summary>
+    public Combination? TryAdd(Combination plain, Feature feature)
     {
-        string[] notes = [.. setup.Notes, .. run.Observations];
-        foreach (var feature in combination.Features.Where(feature => !feature.IsTuning))
+        var combination = plain with { Features = [.. plain.Features, feature] };
+        return Load(combination) is null ? bench.TryAdd(plain, feature, _ => true) : combination;
+    }
+
+    public bool Accepts(Combination combination) => Load(combination) is not null;
+
+    /// <summary>Checks one feature of an accepted combination.</summary>
+    public IEnumerable<string> Check(Combination combination, Feature feature)
+    {
+        var with = Load(combination)!;
+        if (Load(combination.Without(feature)) is not { } without || without.Hash == with.Hash)
+            return [];
+        var description = $"{feature.Set} in {combination.Description}";
+        if (Differ(with, without, feature))
+            return ClaimsNoEffect(with, without, feature) ? [$"false finding: {description}"] : [];
+        if (IsReported(with, feature.Key) || IsExempt(description, with, "idle", "effect"))
+            return [];
+        return _retries.Any(sets => HasEffect(combination.With(sets), feature)) ? [] : [$"effect: {description}"];
+    }
+
+    /// <summary>Checks that algorithms which train the same model say so.</summary>
+    public IEnumerable<string> CheckDistinct(IEnumerable<Combination> combinations, string regime)
+    {
+        var runs = (from combination in combinations
+                    let run = Load(combination)
+                    where run is not null && !IsReported(run, "algorithm")
+                    select (combination.Algorithm.Name, Run: run)).ToArray();
+        return from first in runs.Index()
+               from second in runs.Skip(first.Index + 1)
+               where !first.Item.Run.Results.Value.TrainsOtherModel(second.Run.Results.Value)
+               let description = $"{first.Item.Name} = {second.Name} in {regime}"
+               where !IsExempt(description, second.Run, "same")
+               select $"same: {description}";
+    }
+
+    private static bool IsInside(string key, string section) => $"{key}.".StartsWith($"{section}.", StringComparison.Ordinal);
+
+    // A text begins with a key. It covers that key, the section around it, and the keys inside it. The algorithm stands for its options.
+    private static bool IsReported(LoadedRun run, string key)
+    {
+        var texts = key.Split('.')[0] is "evaluation" or "output" or "federation" ? run.Notes : run.Findings;
+        return texts.Value.Select(text => text.Split(':')[0].Replace("algorithm.name", "algorithm"))
+            .Any(named => IsInside(key, named) || IsInside(named, key));
+    }
+
+    // If the section's own value for the key has an effect, replacing it by an idle one changes the result.
+    private static bool ClaimsNoEffect(LoadedRun with, LoadedRun without, Feature feature)
+    {
+        var replacesValue = feature.Context.LastOrDefault()?.Contains($" {feature.Key.Split('.')[^1]}: ", StringComparison.Ordinal) == true;
+        var replacesSection = feature.Value.StartsWith('{') && without.Sets.Any(set => Combination.KeyOf(set) == feature.Key);
+        return with.Idle.Value.Any(key => IsInside(feature.Key, key)
+            && (without.Idle.Value.Contains(key) || (key == feature.Key && !replacesValue && !replacesSection)));
+    }
+
+    private bool IsExempt(string description, LoadedRun run, params string[] properties)
+    {
+        var exemptions = Array.FindAll(Exemption.All, one => properties.Contains(one.Property) && one.Covers(description, () => run.Notes.Value));
+        foreach (var exemption in exemptions)
+            _used[exemption] = true;
+        return exemptions.Length > 0;
+    }
+
+    private bool HasEffect(Combination combination, Feature feature) =>
+        Load(combination) is { } with && Load(combination.Without(feature)) is { } without && Differ(with, without, feature, LaterRounding);
+
+    private static bool Differ(LoadedRun with, LoadedRun without, Feature feature, double rounding = RunResults.Rounding)
+    {
+        var section = feature.Key.Split('.')[0];
+        if (section == "output")
+            return CountOutputs(with.Experiment) > CountOutputs(without.Experiment);
+        var (one, other) = (with.Results.Value, without.Results.Value);
+        return one.TrainsOtherModel(other, rounding) || section switch
         {
-            var description = $"{feature.Set} in {combination.Description}";
-            if (notes.Any(note => Concerns(note, feature.Key)) || bench.IsExempt("effect", combination, $"{feature.Set} in "))
-                continue;
-            if (bench.TryLoad(combination.Without(feature)) is not { } other || other.File.Hash == setup.File.Hash)
-                continue;
-            var hasEffect = feature.Key.StartsWith("output.", StringComparison.Ordinal)
-                ? CountOutputs(run.Folder) > RunAndCountOutputs(other)
-                : DescribeResults(setup) != DescribeResults(other) || _retries.Any(sets => HasEffect(bench, combination.With(sets), feature));
-            if (!hasEffect)
-                yield return $"effect: {description}";
-        }
+            "compression" => one.Bytes != other.Bytes,
+            "devices" or "network" or "availability" or "schedule" => one.Times != other.Times,
+            "evaluation" => one.Columns != other.Columns,
+            _ => false,
+        };
     }
 
-    // A note begins with a key. It covers that key, the section around it, and the keys inside it.
-    private static bool Concerns(string note, string key)
-    {
-        var named = note.Split(':')[0];
-        return $"{key}.".StartsWith($"{named}.", StringComparison.Ordinal) || named.StartsWith($"{key}.", StringComparison.Ordinal);
-    }
-
-    private static bool HasEffect(Workbench bench, Combination combination, Feature feature)
-    {
-        if (bench.TryLoad(combination) is not { } with || bench.TryLoad(combination.Without(feature)) is not { } without)
-            return false;
-        return DescribeResults(with) != DescribeResults(without);
-    }
-
-    private static int RunAndCountOutputs(RunSetup setup)
+    private static int CountOutputs(Experiment experiment)
     {
         using var folder = new TempFolder();
         var recorder = new Recorder();
-        recorder.Run(setup.Experiment with { Output = setup.Experiment.Output with { Directory = folder.Path } });
-        return CountOutputs(recorder.Directory);
+        recorder.Run(experiment with { Output = experiment.Output with { Directory = folder.Path } });
+        return Directory.GetFiles(recorder.Directory).Sum(CountArrays);
     }
-
-    private static int CountOutputs(string folder) => Directory.GetFiles(folder).Sum(CountArrays);
 
     private static int CountArrays(string path)
     {
@@ -60,36 +118,23 @@ internal static class KeyEffects
         return archive.Entries.Count;
     }
 
-    private static string DescribeResults(RunSetup setup)
+    private LoadedRun? Load(Combination combination) => _bySets.GetOrAdd(string.Join('\n', combination.Sets), _ => new(() =>
+        bench.TryLoad(combination) is { } setup
+            ? new(setup, combination.Sets, _byHash.GetOrAdd(setup.File.Hash, _ => new(() => RunResults.Train(setup))))
+            : null)).Value;
+
+    private sealed record LoadedRun(RunSetup Setup, string[] Sets, Lazy<RunResults> Results)
     {
-        var loop = new RoundLoop(setup);
-        var ledger = new ResultLedger();
-        try
-        {
-            loop.Run(ledger, _ => { }, CancellationToken.None);
-        }
-        catch (DivergedException divergence)
-        {
-            return divergence.Message + ledger.Text;
-        }
+        public string Hash => Setup.File.Hash;
 
-        return ModelFiles.Hash(loop.Rounds.Models) + ledger.Text;
-    }
+        public Experiment Experiment => Setup.Experiment;
 
-    /// <summary>Collects the metrics of all rounds, including those of single clients, as text.</summary>
-    private sealed class ResultLedger : IRoundLedger
-    {
-        private readonly List<RoundRecord> _records = [];
+        public Lazy<string[]> Notes { get; } = new(() => [.. Setup.Notes]);
 
-        public IReadOnlyList<RoundRecord> Records => _records;
+        public Lazy<string[]> Findings { get; } =
+            new(() => [.. SetupFindings.Collect(Setup).Where(finding => finding.Severity != Severities.Advice).Select(finding => finding.Text)]);
 
-        public StringBuilder Text { get; } = new();
-
-        public void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, RoundEngine rounds, bool last) => Text
-            .Append((record.Participants, record.BytesUp, record.BytesDown, record.SimulatedSeconds, record.TrainLoss, record.TestLoss))
-            .AppendJoin(',', record.Extra?.ToArray() ?? [])
-            .AppendJoin(',', details ?? []);
-
-        public void Record(RoundRecord record) => _records.Add(record);
+        public Lazy<string[]> Idle { get; } = new(() =>
+            [.. IdleKeys.List(Setup).Where(idle => idle.Outcome == IdleKey.NoEffect).Select(idle => idle.Key)]);
     }
 }

@@ -1,12 +1,13 @@
 using Starling.Algorithms.Distributed;
 using Starling.Algorithms.Federated;
+using Starling.Algorithms.Numerics;
 
 namespace Starling.Experiments.Setup.Notes;
 
 /// <summary>Notes on combinations that follow their published rules, but keep an algorithm from minimising its objective.</summary>
 internal static class ConvergenceNotes
 {
-    private const double MinWeight = 0.9, MinActiveEdges = 0.5, MinEpsilon = 1e-6;
+    private const double MinWeight = 0.9, MinActiveEdges = 0.5, MinEpsilon = 1e-6, MinStep = 0.5;
     private const int SampledRounds = 50;
 
     /// <summary>Returns one sentence for each finding.</summary>
@@ -25,7 +26,7 @@ internal static class ConvergenceNotes
     {
         string?[] notes =
         [
-            CheckStaleness(setup), CheckEdgeServers(setup), CheckSampledGossip(setup), CheckActiveDuals(setup),
+            CheckStaleness(setup), CheckEdgeServers(setup), CheckSampledGossip(setup), CheckActiveDuals(setup), CheckRareClients(setup),
             setup.Mixing is { PreservesAverage: false } mixing ? $"topology: {TopologyReport.Of(mixing).Note}" : null,
         ];
         return notes.OfType<string>();
@@ -62,7 +63,7 @@ internal static class ConvergenceNotes
     private static string? CheckStaleness(RunSetup setup)
     {
         var isFedAu = setup.Experiment.Algorithm.Name == FedAu.Entry.Name;
-        if (!BookkeepingSetup.WeighsStaleUpdates(setup.Experiment) || !(isFedAu || setup.NeedsProbabilities))
+        if (!new RunFacts(setup).WeighsStaleUpdates || !(isFedAu || setup.NeedsProbabilities))
             return null;
         return "schedule.staleness: it scales down the updates of slow clients, which brings back the bias towards fast clients that "
             + $"{(isFedAu ? "fedau" : "inverse_probability")} corrects; remove it to weight all clients equally";
@@ -92,6 +93,29 @@ internal static class ConvergenceNotes
         foreach (var (i, client) in clients.Index())
             absence *= 1 - (isUniform ? Math.Min(1, selected / (setup.Clients - i)) : setup.Participation.Probability(client));
         return absence;
+    }
+
+    // An interval that ends after at most K rounds has the mean (1 − (1 − p)^K)/p, so a client counts with 1 − (1 − p)^K of its weight.
+    private static string? CheckRareClients(RunSetup setup)
+    {
+        var algorithm = setup.Experiment.Algorithm;
+        if (algorithm.Name != FedAu.Entry.Name || setup.DeclaredShare(0) is null)
+            return null;
+        var cutoff = algorithm.Options.IntegerOrNull("interval_cutoff");
+        var longest = cutoff ?? setup.Experiment.Rounds;
+        var probabilities = Enumerable.Range(0, setup.Clients).CountBy(setup.Participation.Probability);
+        var share = probabilities.Sum(same => same.Value * (1 - PortableMath.Pow(1 - same.Key, longest))) / setup.Clients;
+        if (share is not (> 0 and < MinStep) || share * algorithm.Options.Number("server_learning_rate") >= MinStep)
+            return null;
+        var steps = string.Create(CultureInfo.InvariantCulture, $"fedau's updates count with only {100 * share:G2} % of their weight");
+        if (cutoff is null)
+        {
+            return $"algorithm.interval_cutoff: most clients are absent in all {longest} rounds, so {steps} even without a cut-off; "
+                + "select more clients per round, or raise rounds";
+        }
+
+        return $"algorithm.interval_cutoff: most absences last longer than {cutoff} rounds, so {steps}, and it corrects little bias; "
+            + $"select more clients per round, or set algorithm.server_learning_rate to about {1 / share:0}";
     }
 
     private static string? CheckActiveDuals(RunSetup setup)

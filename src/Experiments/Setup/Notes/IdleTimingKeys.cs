@@ -1,23 +1,24 @@
 namespace Starling.Experiments.Setup.Notes;
 
-/// <summary>Notes on keys of simulated time that have no effect without another key.</summary>
+/// <summary>Finds the keys of simulated time that have no effect without another key.</summary>
 internal static class IdleTimingKeys
 {
-    private static readonly string[] _roundLimits = ["wait_for", "deadline", "tolerate"];
-
-    /// <summary>Returns one sentence for each such key.</summary>
-    public static IEnumerable<string> CollectNotes(RunSetup setup)
+    public static IEnumerable<IdleKey> List(RunFacts run)
     {
-        var experiment = setup.Experiment;
+        var experiment = run.Experiment;
         if (experiment.Availability is { Kind: "always", OnLeave: "pause" })
-            yield return "availability.on_leave: has no effect, because clients are always online; set availability.kind";
+            yield return new("availability.on_leave", "clients are always online; set availability.kind");
         if (experiment.Network is { Jitter: > 0, Sites: null } network && network.Options["latency"] is Duration { Nanoseconds: 0 })
-            yield return "network.jitter: has no effect, because it varies the latency, which is 0; set network.latency";
-        if (experiment.Schedule is not { Options: var options } schedule || setup.HasExternalClients)
+            yield return new("network.jitter", "it varies the latency, which is 0; set network.latency");
+        if (experiment.Schedule is not { Options: var options } schedule)
             yield break;
-
-        var endsEarly = _roundLimits.Any(key => options[key] is not null) || options.NumberOrNull("over_selection") > 1;
-        if (schedule.Kind == "rounds" && options["late"] is "use" && !endsEarly)
-            yield return "schedule.late: has no effect, because rounds wait for all their clients; set wait_for or deadline";
+        if (schedule.Staleness.Kind != "none" && run.ExplainFreshUpdates() is { } cause)
+            yield return new("schedule.staleness", cause);
+        if (schedule.Kind != "rounds")
+            yield break;
+        if (options.IntegerOrNull("wait_for") is { } wanted && RoundSizes.MostUpdates(run.Setup) is var updates && wanted > updates)
+            yield return new("schedule.wait_for", $"{updates} clients cannot send {wanted} updates; lower it");
+        if (options["late"] is "use" && !run.EndsRoundsEarly && !run.Setup.HasExternalClients)
+            yield return new("schedule.late", "rounds wait for all their clients; set wait_for or deadline");
     }
 }

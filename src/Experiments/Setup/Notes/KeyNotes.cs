@@ -7,34 +7,14 @@ internal static class KeyNotes
     /// <param name="setup">The experiment, loaded.</param>
     public static IEnumerable<string> Collect(RunSetup setup)
     {
-        var (experiment, schedule) = (setup.Experiment, setup.Experiment.Schedule);
+        var experiment = setup.Experiment;
         foreach (var note in PlugInNotes.Notes(setup).Concat(DesignNotes.Collect(setup)).Concat(OrderNotes.Collect(setup)))
             yield return note;
-        if (schedule is { Kind: "rounds" } && schedule.Options.IntegerOrNull("wait_for") is { } wanted
-            && RoundSizes.MostUpdates(setup) is var updates && wanted > updates)
-        {
-            yield return $"schedule.wait_for: has no effect, because {updates} clients cannot send {wanted} updates";
-        }
-
-        if (schedule is { Kind: "rounds", Staleness.Kind: not "none" } && schedule.Options["late"] is not "use")
-            yield return "schedule.staleness: has no effect, because no update is stale unless schedule.late is set to use";
-        var least = setup.Secure?.Least ?? 1;
-        if (experiment is { HasExternalClients: false, SimulatesTestBed: false }
-            && experiment.Federation != FederationSection.CreateDefault(least))
-        {
-            yield return $"federation{(setup.Secure is null ? "" : ".round_deadline_seconds")}: has no effect, because there are no "
-                + "external clients";
-        }
-
         if (experiment.HasExternalClients && experiment.Federation.MinClients is var replies
             && RoundSizes.MostUpdates(setup) is var most && replies > most)
         {
             yield return $"federation.min_clients: {most} clients cannot send {replies} replies, so a round needs replies from all of them";
         }
-
-        var isLimited = experiment.Federation.MinClients > least && experiment.Federation.MinClients < setup.Clients;
-        if (isLimited && setup is { HasExternalClients: true, NeedsFullParticipation: true })
-            yield return $"federation.min_clients: has no effect, because {experiment.Algorithm.Name} waits for all clients in every round";
 
         foreach (var note in DescribeWarmUp(experiment).Concat(DescribeEvaluatedModel(setup)))
             yield return note;
@@ -113,8 +93,6 @@ internal static class KeyNotes
                 + "so rounding errors may exceed the updates; use 32, or a range close to the size of the updates";
         }
 
-        if (grid.MaxSamples is null && setup.Experiment.SecureAggregation!.MaxSamples is not null)
-            yield return "secure_aggregation.max_samples: has no effect, because updates are not weighted by samples";
         if (setup is { HasExternalClients: true, SimulatedClients: > 0 })
         {
             yield return "secure_aggregation: the server computes the updates of simulated clients itself, so they do not help to hide "
@@ -124,8 +102,6 @@ internal static class KeyNotes
 
     private static IEnumerable<string> OfSteps(Experiment experiment, AlgorithmEntry entry, int clients)
     {
-        if (entry.NeedsSharedData && experiment.Data.Augment is not null)
-            yield return $"data.augment: has no effect, because all workers of {entry.Name} must see the same samples";
         if (experiment.Model is { Kind: "subspace", Init.Word: "zeros" })
             yield return "model.init: a subspace model initialised with zeros has a zero gradient, so it will not train";
         if (entry.IsAsynchronous && experiment.Local.Schedule?.Any(option => option is ("total", null)) == true

@@ -1,8 +1,8 @@
 namespace Starling.Experiments.Setup.Notes;
 
 /// <summary>
-/// Selects the notes of the set-up that still matter when the result is read. The others say how files were read, name keys without an
-/// effect, or predict a failure that the result itself will show.
+/// Selects the notes of the set-up that still matter when the result is read. The others say how files were read, concern only
+/// what is evaluated and saved, or predict a failure that the result itself will show.
 /// </summary>
 internal static class SetupFindings
 {
@@ -19,7 +19,7 @@ internal static class SetupFindings
         .. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, setup.Architecture.Module?.Findings ?? []),
         .. RunFinding.CreateAll(Severities.Warning, "warm_up", KeyNotes.DescribeWarmUp(setup.Experiment)),
         .. RunFinding.CreateAll(Severities.Warning, "aggregation", AggregationNotes.Collect(setup)),
-        .. RunFinding.CreateAll(Severities.Warning, "error_feedback", BookkeepingNotes.ListIgnoredFeedback(setup.Experiment)),
+        .. IdleKeys.ListFindings(setup),
         .. RunFinding.CreateAll(Severities.Warning, "bias", ConvergenceNotes.ListBiases(setup).Concat(BookkeepingNotes.ListBiases(setup))),
     ]);
 }

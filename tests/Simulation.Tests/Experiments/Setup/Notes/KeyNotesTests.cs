@@ -6,9 +6,9 @@ public sealed class KeyNotesTests
     private const string Devices = "devices={ kind: constant, per_sample: 1ms }";
 
     [Theory]
-    [InlineData("schedule.wait_for: has no effect, because 6 clients cannot send 7 updates", Devices, "schedule.wait_for=7")]
+    [InlineData("schedule.wait_for: has no effect, because 6 clients cannot send 7 updates; lower it", Devices, "schedule.wait_for=7")]
     [InlineData(
-        "schedule.wait_for: has no effect, because 3 clients cannot send 4 updates",
+        "schedule.wait_for: has no effect, because 3 clients cannot send 4 updates; lower it",
         Devices, "schedule={ wait_for: 4, over_selection: 1.5 }", "participation={ kind: uniform, count: 2 }")]
     [InlineData(
         "schedule.staleness: has no effect, because no update is stale unless schedule.late is set to use",
@@ -17,7 +17,7 @@ public sealed class KeyNotesTests
     public void WithoutEffect(string note, params string[] sets) => Assert.Contains(note, NotesOf("fedavg", sets));
 
     [Theory]
-    [InlineData("gradient_coding", "data.augment: has no effect, because all workers of gradient_coding must see the same samples", "data.augment={ flip: true }")]
+    [InlineData("gradient_coding", "data.augment: has no effect, because all workers of gradient_coding must see the same samples; remove it", "data.augment={ flip: true }")]
     [InlineData("fedpca", "model.init: a subspace model initialised with zeros has a zero gradient, so it will not train", "model.init=zeros")]
     [InlineData(
         "ad_psgd", "local.schedule: the schedule counts a node's steps and ends after 5 of about 50; set total to the number of steps",

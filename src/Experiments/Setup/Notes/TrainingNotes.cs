@@ -1,0 +1,69 @@
+namespace Starling.Experiments.Setup.Notes;
+
+/// <summary>Notes on keys of training and evaluation that have an effect, but may do less than the user expects.</summary>
+internal static class TrainingNotes
+{
+    /// <summary>Returns one sentence for each such key.</summary>
+    public static IEnumerable<string> Collect(RunSetup setup) =>
+        [.. DescribeModel(setup), .. DescribeOutputs(setup), .. DescribeGradientCodes(setup), .. ListSamplingNotes(setup)];
+
+    private static IEnumerable<string> DescribeModel(RunSetup setup)
+    {
+        if (setup.Problem.Parts is { HasAdapters: true } parts && AdapterSetup.NoteOf(parts.Layout) is { } note)
+            yield return note;
+        var run = new RunFacts(setup);
+        if (run.Experiment.Local.Schedule?.IntegerOrNull("warmup") > run.ScheduleLength && !run.Algorithm.IsAsynchronous)
+            yield return $"local.schedule.warmup: {run.DescribeScheduleEnd()}, before the learning rate reaches its full value";
+    }
+
+    private static IEnumerable<string> DescribeOutputs(RunSetup setup)
+    {
+        var experiment = setup.Experiment;
+        var name = experiment.Algorithm.Name;
+        if (AlgorithmFacts.ModelCount(experiment) > 1 && !experiment.Evaluation.Personalised)
+        {
+            yield return $"evaluation.personalised: without it, only one of the models of {name} is evaluated; "
+                + "set it to true, with client_test_fraction: 0.2";
+        }
+
+        if (experiment.Output.State && setup.Runtime.Federated is { ReportsState: false })
+        {
+            yield return $"output.state: {name} reports no state, so state.npz has no arrays unless local training reports some, such as "
+                + "local_rate";
+        }
+
+        if (experiment.Evaluation.NodeSamples is { } samples && NodeSampling.ExplainNoEffect(setup, samples) is null)
+        {
+            yield return $"{NodeSampling.Key}: mean_node_accuracy is estimated from {samples} of the {setup.Data.Test!.Count} test samples "
+                + "per node.";
+        }
+    }
+
+    private static IEnumerable<string> DescribeGradientCodes(RunSetup setup)
+    {
+        var algorithm = setup.Experiment.Algorithm;
+        if (!AlgorithmFacts.UsesCoding(setup.Experiment))
+            yield break;
+        var needed = setup.Clients - (algorithm.Options.IntegerOrNull("tolerated") ?? algorithm.Options.Integer("distinct"));
+        var sizes = RoundSizes.Predict(setup);
+        if (sizes.Most < needed || (sizes.Least < needed && RoundSizes.FindCauseOfAbsence(setup) is not null))
+        {
+            yield return $"algorithm.name: {algorithm.Name} may be unable to decode a round with fewer than {needed} replies, which then "
+                + "leaves the model unchanged; let more clients take part, or tolerate more stragglers";
+        }
+    }
+
+    /// <summary>Returns a note for each setting that may not do what the user expects.</summary>
+    private static IEnumerable<string> ListSamplingNotes(RunSetup setup)
+    {
+        var local = setup.Experiment.Local;
+        if (setup.Data.Train.Task?.Loaders.FirstOrDefault(loader => loader.BatchSize != local.BatchSize) is { } other)
+            yield return $"local.batch_size: this key replaces the batch size {other.BatchSize} of the task's training loader";
+        if (local is { Shuffle: false, Steps: { } steps, BatchSize: { } size }
+            && Enumerable.Range(0, setup.ClientsWithData).Any(client => setup.Data.Partition.Count(client) > (long)steps * size))
+        {
+            yield return $"local.shuffle: without shuffling, every round uses only a client's first {steps * size} samples; "
+                + "shuffle them, or use local.epochs";
+        }
+    }
+}
