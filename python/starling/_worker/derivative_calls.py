@@ -32,7 +32,7 @@ class DerivativeCalls:
         result = self._worker.view_memory(end, network.dim)
         direction = result.clone() if has_direction else None
         result.zero_()
-        with torch.enable_grad(), _use_differentiable_kernels(self._worker.gpu.device is not None):
+        with torch.enable_grad(), _use_differentiable_kernels(network.module):
             if isinstance(network, TaskNetwork):
                 for loss in _compute_task_losses(network, inputs):
                     result += _differentiate(loss, list(network.memory.named.values()), direction)
@@ -73,10 +73,17 @@ def _compute_gradient(value: Tensor, parameters: List[Tensor], creates_graph: bo
 
 # Fused attention has no second derivative, and cuDNN's recurrent layers have no backward pass in evaluation mode.
 @contextmanager
-def _use_differentiable_kernels(is_on_gpu: bool) -> Iterator[None]:
+def _use_differentiable_kernels(module: torch.nn.Module) -> Iterator[None]:
     with ExitStack() as stack:
-        if is_on_gpu:
-            stack.enter_context(getattr(torch.backends.cudnn, "flags")(enabled=False))
+        # Convolutions are far slower without cuDNN. Its `flags()` fails if a plug-in has set `fp32_precision`.
+        if any(_is_recurrent(layer) for layer in module.modules()):
+            stack.callback(setattr, torch.backends.cudnn, "enabled", torch.backends.cudnn.enabled)
+            torch.backends.cudnn.enabled = False
         if attention := getattr(torch.nn, "attention", None):
             stack.enter_context(attention.sdpa_kernel(attention.SDPBackend.MATH))
         yield
+
+
+def _is_recurrent(layer: torch.nn.Module) -> bool:
+    # A scripted layer keeps only the name of its class.
+    return isinstance(layer, torch.nn.RNNBase) or getattr(layer, "original_name", None) in ("RNN", "LSTM", "GRU")
