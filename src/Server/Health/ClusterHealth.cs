@@ -15,6 +15,7 @@ internal sealed class ClusterHealth(SiloAddress self)
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, PeerHealth> _peers = [];
     private readonly Dictionary<IPEndPoint, (string Text, long Second)> _departed = [];
+    private SiloAddress[] _predecessors = [];
     private long _second;
     private long _read;
     private long _probed;
@@ -42,12 +43,13 @@ internal sealed class ClusterHealth(SiloAddress self)
 
     /// <summary>
     /// The silos to declare dead: those that have lost the database while this one has it, and those behind a broken link. Both ends of a
-    /// link see the same, so only the one that started earlier acts.
+    /// link see the same, so only the one that started earlier acts. This silo's predecessors on its port are always among them, because
+    /// Orleans does not repeat its own request if it loses a race for the table.
     /// </summary>
     public IReadOnlyList<SiloAddress> ToRemove => Locked(() => _peers.Values
         .Where(peer => peer.WithoutDatabase >= RemovalSeconds
             || (peer is { Unreachable: >= RemovalSeconds, IsBypassed: true } && _peers.Count > 1 && self.CompareTo(peer.Address) < 0))
-        .Select(peer => peer.Address).ToArray());
+        .Select(peer => peer.Address).Concat(_predecessors).ToArray());
 
     public void Record(SiloAddress silo, ProbeEvent probe)
     {
@@ -83,8 +85,9 @@ internal sealed class ClusterHealth(SiloAddress self)
     private void Observe(IReadOnlyList<MembershipEntry> table)
     {
         _read = _second;
-        var active = table.Where(entry => entry.Status == SiloStatus.Active && !entry.SiloAddress.Equals(self))
-            .ToDictionary(entry => entry.SiloAddress);
+        var others = table.Where(entry => entry.Status == SiloStatus.Active && !entry.SiloAddress.Equals(self)).ToArray();
+        _predecessors = [.. others.Select(entry => entry.SiloAddress).Where(self.IsSuccessorOf)];
+        var active = others.ExceptBy(_predecessors, entry => entry.SiloAddress).ToDictionary(entry => entry.SiloAddress);
         foreach (var (silo, peer) in _peers.Where(peer => !active.ContainsKey(peer.Key)).ToArray())
         {
             _peers.Remove(silo);

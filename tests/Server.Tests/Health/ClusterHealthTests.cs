@@ -125,6 +125,20 @@ public sealed class ClusterHealthTests
         Assert.Equal("", _silos[0].Text);
     }
 
+    [Fact]
+    public void AnActivePredecessor_IsRemovedAtOnce_AndLeavesNoNote()
+    {
+        var successor = new ClusterHealth(SiloAddress.New(_table[0].SiloAddress.Endpoint, 9));
+
+        successor.Tick(_table);
+        Assert.Equal([_table[0].SiloAddress], successor.ToRemove);
+
+        Kill(_table[0], _table[1].SiloAddress);
+        successor.Tick(_table);
+        Assert.Empty(successor.ToRemove);
+        Assert.Equal("", successor.Text);
+    }
+
     private static void Kill(MembershipEntry entry, SiloAddress voter)
     {
         if (entry.Status != SiloStatus.Dead)
