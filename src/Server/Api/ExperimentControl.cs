@@ -107,7 +107,7 @@ internal sealed class ExperimentControl(
             told = info;
             while (!isAway)
             {
-                (var round, isAway) = await Try(() => Query(() => store.FinishedRound(id, next)), null);
+                (var round, isAway) = await Try(() => Query(() => ReadRound(info, next)), null);
                 if (round is null)
                     break;
                 yield return new() { Round = round.ToProto() };
@@ -128,12 +128,13 @@ internal sealed class ExperimentControl(
     /// <param name="count">At most so many.</param>
     public async Task<IReadOnlyList<Commit>> Rounds(string id, int from, int count)
     {
-        await Stored(id);
-        return await Task.Run(() => RoundsFrom(id, Math.Max(from, 1)).Take(count).ToArray());
+        var info = await Stored(id);
+        return await Task.Run(() => RoundsFrom(info, Math.Max(from, 1)).Take(count).ToArray());
     }
 
     /// <summary>What there is of an experiment beside its curves before it is complete; null in its first seconds.</summary>
-    public Task<RunDetails?> Details(string id) => Task.Run(() => store.Details(ExperimentId.Require(id)));
+    public Task<RunDetails?> Details(string id) =>
+        Task.Run(() => RecoverableRecord.Read(store.Status(ExperimentId.Require(id)).IsActive, () => store.Details(id)));
 
     /// <summary>The files of a complete run.</summary>
     /// <exception cref="ApiProblem">There is no such experiment, or it is not complete.</exception>
@@ -208,11 +209,14 @@ internal sealed class ExperimentControl(
         }
     }
 
-    private IEnumerable<Commit> RoundsFrom(string id, int round)
+    private IEnumerable<Commit> RoundsFrom(ExperimentInfo info, int round)
     {
-        for (; store.FinishedRound(id, round) is { } commit; round++)
+        for (; ReadRound(info, round) is { } commit; round++)
             yield return commit;
     }
+
+    private Commit? ReadRound(ExperimentInfo info, int round) =>
+        RecoverableRecord.Read(info.Status.IsActive, () => store.FinishedRound(info.Id, round));
 
     // Without asking its grain what it waits for.
     private Task<ExperimentInfo> Stored(string id) =>

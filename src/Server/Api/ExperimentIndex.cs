@@ -50,7 +50,7 @@ internal sealed class ExperimentIndex(ExperimentStore store)
         var done = status.IsActive ? store.RoundsFinished(id) : store.RoundsDone(id);
         try
         {
-            var isMixed = done > 0 && store.FinishedRound(id, done)?.MixedKernels == true;
+            var isMixed = done > 0 && RecoverableRecord.Read(status.IsActive, () => store.FinishedRound(id, done))?.MixedKernels == true;
             return AddSiloWarnings(AddKernelNote(new(id, submission, status, done, isMixed)));
         }
         catch (Exception e) when (e is StorageException or NewerVersionException)

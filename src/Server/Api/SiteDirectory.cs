@@ -38,7 +38,7 @@ internal sealed class SiteDirectory(ExperimentStore store, IGrainFactory grains)
         var history = _histories.GetOrAdd((id, isActive), _ => new());
         lock (history)
         {
-            while (store.Commit(id, history.Round + 1) is { } commit)
+            while (RecoverableRecord.Read(isActive, () => store.Commit(id, history.Round + 1)) is { } commit)
                 history.Add(commit);
             return Array.ConvertAll(clients, history.Find);
         }
