@@ -56,9 +56,6 @@ internal static class VerifyCommand
         { Agrees: true, SameKernels: true } => "identical: every round and the final parameters are bit-identical.",
         { Agrees: true } => "agrees: training losses match within 0.1 %. Other kernels computed all or part of the run, so bits "
             + "were not compared.",
-        { FirstDifference: { } round, SameKernels: false } =>
-            $"differs: the training loss first differs by more than 0.1 % in round {round}. Other kernels computed all or part of the run.",
-        { FirstDifference: { } round } => $"differs: round {round} is the first that does not match.",
-        _ => "differs: every round matches, but the final parameters do not.",
+        _ => $"differs: {result.DescribeDifference()}",
     };
 }

@@ -10,4 +10,18 @@ public sealed record VerificationResult(bool SameKernels, bool Agrees, int? Firs
 {
     /// <summary>Warnings about the experiment, one line each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>Says how a run that does not agree differs, without a capital letter at the start.</summary>
+    /// <param name="hasDiverged">Whether the run is recorded as diverged.</param>
+    internal string DescribeDifference(bool hasDiverged = false)
+    {
+        var difference = FirstDifference switch
+        {
+            { } round when !SameKernels => $"the training loss first differs by more than 0.1 % in round {round}.",
+            { } round => $"round {round} is the first that does not match.",
+            null when hasDiverged => "it is recorded as diverged, but it does not diverge.",
+            null => "every round matches, but the final parameters do not.",
+        };
+        return SameKernels ? difference : $"{difference} Other kernels computed all or part of the run.";
+    }
 }

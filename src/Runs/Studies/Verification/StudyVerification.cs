@@ -63,10 +63,8 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
         foreach (var run in runs)
             RequirePlugIn(path, folder, new(run.Run.Folder), catalogue);
         var results = Repeat([.. runs.Select(run => (run.Arm, run.Run))], catalogue, cancellation);
-        var differing = runs.Zip(results).Where(run => !run.Second.Agrees).Select(run => $"{run.First.Arm}, seed {run.First.Run.Seed}: "
-            + (run.Second.FirstDifference is { } round ? $"round {round} is the first that differs."
-                : run.First.Run.IsDiverged ? "it is recorded as diverged, but it does not diverge."
-                : "the final parameters differ."));
+        var differing = runs.Zip(results).Where(run => !run.Second.Agrees)
+            .Select(run => $"{run.First.Arm}, seed {run.First.Run.Seed}: {run.Second.DescribeDifference(run.First.Run.IsDiverged)}");
         return new(count, [.. differing, .. tableErrors], results.All(result => result.SameKernels))
         {
             Diverged = runs.Count(run => run.Run.IsDiverged),
