@@ -9,6 +9,12 @@ internal interface IPlugInWorkers : IDisposable
     /// <summary>Raised with the token of an experiment that finds its vectors lost, because another one has ended their worker.</summary>
     event EventHandler<CancellationToken>? VectorsLost;
 
+    /// <summary>
+    /// Whether a worker's GPU has been too full for an allocation. PyTorch keeps the convolution algorithms that it chose then, so no new
+    /// run may start on that worker.
+    /// </summary>
+    bool HasFailedGpuAllocation => false;
+
     /// <summary>Returns a catalogue with the plug-in's classes for one experiment. It shares no cached dataset with any other.</summary>
     /// <param name="cancellation">Cancels every wait for a worker, and every call to one, that is made through this catalogue.</param>
     /// <exception cref="InputException">The plug-in cannot be imported.</exception>

@@ -44,7 +44,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     {
         _userCancellation = cancellation;
         using var channel = ServerChannel.Open(server);
-        Metadata headers = request.Token is { } token ? [new("authorization", $"Bearer {token}")] : [];
+        Metadata headers = request.Token is { } token ? [new("authorization", $"Bearer {token.Trim()}")] : [];
         using var disconnect = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var call = new Federation.FederationClient(channel).Join(headers, cancellationToken: disconnect.Token);
         using var over = new CancellationTokenSource();

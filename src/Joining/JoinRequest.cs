@@ -30,6 +30,12 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     /// </summary>
     public string? TestDataFile { get; init; }
 
+    /// <summary>
+    /// Test samples in memory, in place of <see cref="TestDataFile"/>. The client rejects them together with that file, a task, a test
+    /// bed, secure aggregation or a privacy rule. The default is null.
+    /// </summary>
+    public Dataset? TestSamples { get; init; }
+
     /// <summary>The label column of CSV files. The default, null, is that of the experiment, or else <c>label</c>.</summary>
     public string? LabelColumn { get; init; }
 
@@ -40,7 +46,9 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     public string? AllowFile { get; init; }
 
     /// <summary>Whether the user has given training or test samples, which a test bed would ignore.</summary>
-    internal bool HasOwnSamples => Samples.Count > 0 || DataFile is not null || TestDataFile is not null;
+    internal bool HasOwnSamples => Samples.Count > 0 || DataFile is not null || HasTestSamples;
+
+    internal bool HasTestSamples => TestDataFile is not null || TestSamples is not null;
 
     /// <summary>If set, it receives the experiment file, and the client leaves after checking its samples.</summary>
     internal Action<string>? DryRun { get; init; }
@@ -51,7 +59,10 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     /// <summary>Whether the server gets the text of exceptions, which may quote samples. By default, it gets only their type.</summary>
     public bool SharesErrors { get; init; }
 
-    /// <summary>The token that the server issued for this client, or null if the server does not require authentication.</summary>
+    /// <summary>
+    /// The token that the server issued for this client, or null if the server does not require authentication. White space around it
+    /// is ignored.
+    /// </summary>
     public string? Token { get; init; }
 
     /// <summary>The algorithms, models and other components that the experiment can use. The default is the built-in catalogue.</summary>
@@ -71,9 +82,19 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
 
     /// <summary>
     /// How long to retry while the server is unavailable or, if <see cref="Experiment"/> is empty, while no experiment is waiting for
-    /// clients. The default is 300 seconds.
+    /// clients. The default is 300 seconds. <see cref="Timeout.InfiniteTimeSpan"/> means no limit.
     /// </summary>
-    public TimeSpan Retry { get; init; } = TimeSpan.FromSeconds(300);
+    /// <exception cref="ArgumentOutOfRangeException">The value is any other negative time.</exception>
+    public TimeSpan Retry
+    {
+        get;
+        init => field = value >= TimeSpan.Zero || value == Timeout.InfiniteTimeSpan
+            ? value
+            : throw new ArgumentOutOfRangeException(nameof(Retry), value, "Use a time of at least zero, or Timeout.InfiniteTimeSpan.");
+    } = TimeSpan.FromSeconds(300);
+
+    /// <summary><see cref="Retry"/>, for comparisons with an elapsed time.</summary>
+    internal TimeSpan RetryLimit => Retry == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : Retry;
 
     /// <summary>
     /// If set, the client takes part only in secure aggregation over at least this many clients (3 to 151). With the default, null, it

@@ -77,7 +77,7 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
             {
                 cancellation.ThrowIfCancellationRequested();
                 connection.ThrowIfDeclined();
-                isEarly = e.StatusCode == StatusCode.NotFound && work.Experiment == "" && _time.GetElapsedTime(lost) < request.Retry;
+                isEarly = e.StatusCode == StatusCode.NotFound && work.Experiment == "" && _time.GetElapsedTime(lost) < request.RetryLimit;
                 if (_final.Contains(e.StatusCode) && !isEarly && !((work.HasJoined || failures < servers.Length - 1) && IsOfProxy(e)))
                     return (new(JoinEndReason.Refused, $"{server} rejected client {request.Client}: {e.Status.Detail}"), e.StatusCode);
                 why = ServerChannel.Explain(e, server, "");
@@ -94,7 +94,7 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
 
             // Every server is tried once before the client pauses or gives up.
             var hasTriedAll = failures % servers.Length == 0;
-            if (hasTriedAll && !isEarly && _time.GetElapsedTime(lost) > request.Retry)
+            if (hasTriedAll && !isEarly && _time.GetElapsedTime(lost) > request.RetryLimit)
                 return (Unreachable(servers, why), StatusCode.Unavailable);
             if (news != told.GetValueOrDefault(server))
                 request.Report(told[server] = news);

@@ -217,7 +217,8 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         if (IsSecure)
         {
             throw new InputException(
-                $"Experiment {Experiment} uses secure_aggregation, but metrics are not masked; join without --test-data and --evaluate.");
+                $"Experiment {Experiment} uses secure_aggregation, but metrics are not masked; join without --test-data, --evaluate "
+                + "or TestSamples.");
         }
 
         if (!welcome.SupportsEvaluation)

@@ -43,6 +43,10 @@ internal sealed class SiteConsent
     /// <exception cref="InputException">The request's file of rules is invalid, or does not lead to the site's ledger.</exception>
     public static SitePolicy? ReadPolicy(JoinRequest request)
     {
+        if (request is { TestSamples: not null, TestDataFile: not null })
+            throw new InputException("TestSamples: TestDataFile is set too; give the test samples in only one of them.");
+        if (request.TestSamples is { Count: 0 })
+            throw new InputException("TestSamples: the dataset is empty; add samples, or leave the property null.");
         var policy = request.AllowFile is { } path ? SitePolicy.Read(path, request.Catalogue) : null;
         var lacksTable = request.DataFile is null || (policy?.Privacy is not null && PrivateFile.IsNpz(request.DataFile));
         if (policy is { LimitsColumns: true } && lacksTable)
@@ -77,6 +81,7 @@ internal sealed class SiteConsent
             Reader = _reader,
             TrainFile = _request.DataFile,
             TestFile = _request.TestDataFile,
+            TestSamples = _request.TestSamples,
             EvaluatesTask = _request.EvaluatesTask,
         };
     }
@@ -90,7 +95,7 @@ internal sealed class SiteConsent
             return new() { Reason = Reason.OwnSamples };
         if (!Offer.Experiment.Federation.TestBed && !_request.HasOwnSamples && !TaskSetup.ProvidesSiteSamples(Offer.Experiment))
             return new() { Reason = Reason.NoSamples };
-        var evaluates = _request.TestDataFile is not null || _request.EvaluatesTask;
+        var evaluates = _request.HasTestSamples || _request.EvaluatesTask;
         var concernsMasks = _request.Secure is not null || (evaluates && Offer.Experiment.SecureAggregation is not null);
         var reason = _reader.Checking switch
         {
@@ -106,6 +111,8 @@ internal sealed class SiteConsent
     {
         if (request.DataFile is not { } path || !PrivateFile.IsSupported(path))
             throw new InputException("--data: the privacy rule needs one .csv or .npz file; save the training rows as one.");
+        if (request.TestSamples is not null)
+            throw new InputException("TestSamples: the privacy rule needs a file of test rows; use TestDataFile.");
         if (request.SharesErrors)
             throw new InputException("--share-errors: error messages may quote rows, which the privacy rule forbids; remove this option.");
         if (request is not { Catalogue.Program: null, ModelFile: null, Secure: null, Device: null or "auto" or "cpu" })
@@ -127,6 +134,8 @@ internal sealed class SiteConsent
 
     private Dataset ReadServerSamples(StateFolder folder)
     {
+        if (_request.TestSamples is not null)
+            throw new InputException("TestSamples: the server of a test bed has the test samples; leave the property null.");
         if (_request.HasOwnSamples)
             throw new InputException("--data: the server of a test bed sends the samples; join without --data and --test-data.");
         if (_welcome.Samples is not { } blob)

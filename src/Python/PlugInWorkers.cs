@@ -4,6 +4,8 @@ namespace Starling.Python;
 internal sealed class PlugInWorkers(string path, PlugInOrigin origin, PlugInCode? code = null)
     : WorkerPool(path, origin, code), IPlugInWorkers
 {
+    public bool HasFailedGpuAllocation => Limited.HasFailedGpuAllocation;
+
     /// <summary>Creates the pool for experiments without a Python plug-in. No process is started yet.</summary>
     public static PlugInWorkers CreateForGraphs()
     {

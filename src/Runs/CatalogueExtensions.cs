@@ -65,7 +65,8 @@ public static class CatalogueExtensions
     /// <param name="create">Returns a new float32 module on the CPU. It is called several times, under the experiment's seed.</param>
     /// <param name="data">The samples. The caller keeps them open for as long as it uses the catalogue.</param>
     /// <param name="loss">
-    /// Returns the loss of each sample, shape (n). The batch has the fields of the samples, stacked to shape (n, …) on the module's device.
+    /// Returns the loss of each sample, shape (n). Further dimensions are averaged.
+    /// The batch has the fields of the samples, stacked to shape (n, …) on the module's device.
     /// </param>
     /// <param name="test">The test samples. The default, null, holds out <c>data.test_fraction</c> of the samples.</param>
     /// <param name="label">The field with one integer from 0, which partitions such as <c>dirichlet</c> use. The default is none.</param>

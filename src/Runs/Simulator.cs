@@ -23,6 +23,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     /// <summary>Like <see cref="Run"/>, for an experiment that was already validated when its file was read.</summary>
     internal RunResult RunRead(Experiment experiment, IRunObserver observer, CancellationToken cancellation)
     {
+        GpuRoutes.ReplaceAffectedWorkers(experiment);
         var setup = Load(experiment, target);
         var folder = CreateFolder(setup, experiment.Output.Directory, shorter: null);
         return Continue(setup, folder, observer, cancellation);
@@ -34,6 +35,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     internal string RunMissing(
         Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation, RunBudget.Share? share = null)
     {
+        GpuRoutes.ReplaceAffectedWorkers(experiment);
         var setup = Load(experiment, target);
         share?.RecordSize(setup);
         var check = new ReuseCheck(setup);

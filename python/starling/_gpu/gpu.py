@@ -28,7 +28,7 @@ class Gpu:
         self.wants_benchmark = False
         """The plug-in's own `cudnn.benchmark`, which only a run with a `precision` follows."""
         self._vectors: Dict[int, Tensor] = {}
-        self._failed_allocations = 0
+        self._has_failed_allocation = False
 
     @engine_call
     def open_gpu(self) -> Tuple[Optional[str], Optional[str]]:
@@ -75,21 +75,19 @@ class Gpu:
         return int(struct.unpack("q", struct.pack("d", result.item()))[0])
 
     def watch_allocations(self) -> ContextManager[None]:
-        """Add a note if a block succeeds although an allocation has failed. PyTorch then may have chosen another convolution algorithm."""
-        return nullcontext() if self.device is None else self._note_failed_allocations(self.device)
+        """Report the first failed allocation. PyTorch may then keep another convolution algorithm for the rest of the process."""
+        if self.device is None or self._has_failed_allocation:
+            return nullcontext()
+        return self._report_failed_allocation(self.device)
 
     @contextmanager
-    def _note_failed_allocations(self, device: torch.device) -> Iterator[None]:
+    def _report_failed_allocation(self, device: torch.device) -> Iterator[None]:
         try:
             yield
         finally:
-            before = self._failed_allocations
-            self._failed_allocations = count_failed_allocations(device)
-        if self._failed_allocations > before:
-            notes.add(
-                "The GPU was nearly full, so PyTorch may have chosen other convolution algorithms, and this run may not be reproducible; "
-                "to make it so, free the GPU's memory and train it again."
-            )
+            if count_failed_allocations(device) > 0:
+                self._has_failed_allocation = True
+                notes.report("failed_allocation")
 
     def view(self, name: List[int]) -> Tensor:
         """Return a vector."""

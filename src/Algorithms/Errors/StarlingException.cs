@@ -45,24 +45,38 @@ public class InputException(params IReadOnlyList<string> faults) : StarlingExcep
 }
 
 /// <summary>A loss or parameter became infinite or NaN.</summary>
-/// <param name="what">The value that is not finite, for example "loss".</param>
-/// <param name="client">Client or node, or null for the server.</param>
-/// <param name="round">Round, 1-based.</param>
-/// <param name="step">Local step, 1-based, or null outside a local solver.</param>
-/// <param name="remedy">A sentence of advice, or null to show the general advice.</param>
-public sealed class DivergedException(string what, int? client, int round, int? step, string? remedy = null)
-    : StarlingException(Describe(what, client, round, step, remedy))
+public sealed class DivergedException : StarlingException
 {
     internal const string GeneralRemedy = "A smaller local.learning_rate or local.clip_norm usually helps.";
 
+    /// <summary>Creates the exception with a message that says where training has diverged.</summary>
+    /// <param name="what">The value that is not finite, for example "loss".</param>
+    /// <param name="client">Client or node, or null for the server.</param>
+    /// <param name="round">Round, 1-based.</param>
+    /// <param name="step">Local step, 1-based, or null outside a local solver.</param>
+    /// <param name="remedy">A sentence of advice, or null to show the general advice.</param>
+    public DivergedException(string what, int? client, int round, int? step, string? remedy = null)
+        : this(round, client, step, Describe(what, client, round, step, remedy))
+    {
+    }
+
+    /// <summary>Creates the exception for a divergence that a server has reported.</summary>
+    internal DivergedException(int round, int? client, int? step, string message)
+        : base(message)
+    {
+        Round = round;
+        Client = client;
+        Step = step;
+    }
+
     /// <summary>Client or node, or null for the server.</summary>
-    public int? Client { get; } = client;
+    public int? Client { get; }
 
     /// <summary>Round, 1-based.</summary>
-    public int Round { get; } = round;
+    public int Round { get; }
 
     /// <summary>Local step, 1-based, or null outside a local solver.</summary>
-    public int? Step { get; } = step;
+    public int? Step { get; }
 
     private static string Describe(string what, int? client, int round, int? step, string? remedy)
     {

@@ -14,6 +14,7 @@ internal sealed class PlugInRun
 
     private readonly ConcurrentDictionary<string, long> _calls = [];
     private readonly OrderedDictionary<string, string> _notes = [];
+    private Action<IReadOnlyList<string>>? _watcher;
 
     /// <summary>The version of the workers' behaviour with which the experiment started.</summary>
     public int WorkerVersion { get; init; } = NewestVersion;
@@ -25,6 +26,9 @@ internal sealed class PlugInRun
 
     /// <summary>The fault that has ended the run, if any. A retry must not get past it.</summary>
     public string? Fault { get; set; }
+
+    /// <summary>The object that keeps the notes in place of this one, or null.</summary>
+    public PlugInRun? NotesOwner { get; init; }
 
     /// <summary>The notes so far, one sentence each.</summary>
     public IReadOnlyList<string> Notes
@@ -42,8 +46,23 @@ internal sealed class PlugInRun
     /// <summary>Keeps a note, and returns whether it is the first on its topic.</summary>
     public bool AddNote(string topic, string text)
     {
+        if (NotesOwner is not null)
+            return NotesOwner.AddNote(topic, text);
         lock (_notes)
-            return _notes.TryAdd(topic, text);
+        {
+            if (!_notes.TryAdd(topic, text))
+                return false;
+        }
+
+        _watcher?.Invoke(Notes);
+        return true;
+    }
+
+    /// <summary>Passes all notes to a function, now and after each new one.</summary>
+    public void WatchNotes(Action<IReadOnlyList<string>> watcher)
+    {
+        _watcher = watcher;
+        watcher(Notes);
     }
 }
 

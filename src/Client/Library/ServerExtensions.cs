@@ -5,15 +5,16 @@ public static class ServerExtensions
 {
     /// <summary>Submits an experiment with its files, waits until it is complete, and downloads its run directory.</summary>
     /// <remarks>If the connection breaks, the call waits for the server for up to five minutes.</remarks>
-    /// <param name="experiment">The experiment. The server's program must have the components that it uses.</param>
+    /// <param name="experiment">The experiment. The server must have its components, except a model that only sites compute.</param>
     /// <param name="server">The gRPC address, such as <c>https://localhost:5080</c>.</param>
     /// <param name="token">The authentication token. The default, null, uses <c>STARLING_TOKEN</c> if it is set.</param>
     /// <param name="each">Called once for every round, in order, on a background thread.</param>
-    /// <param name="allowOtherCode">Whether to train even if the server has another build of your code. The run then has a finding.</param>
+    /// <param name="allowOtherCode">Whether to train even if the server has other code or settings. The run then has a finding.</param>
     /// <param name="cancellation">Cancels the experiment on the server, where it can be resumed later.</param>
     /// <returns>The completed run. Its directory is under <c>output.directory</c>, by default <c>runs</c>.</returns>
     /// <exception cref="InputException">The experiment is invalid, or the server has other samples; nothing was submitted.</exception>
-    /// <exception cref="StarlingException">The server has other code or cannot be reached, or the run failed or diverged.</exception>
+    /// <exception cref="DivergedException">A loss or parameter became infinite or NaN.</exception>
+    /// <exception cref="StarlingException">The server has other code or settings or cannot be reached, or the run failed.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was cancelled.</exception>
     /// <example>
     /// <code>
@@ -49,10 +50,15 @@ public static class ServerExtensions
         ServerConnection server, string id, string root, Action<RoundRecord>? each, CancellationToken cancellation)
     {
         var silent = new Terminal(TextWriter.Null, TextWriter.Null, IsInteractive: false);
-        var watch = new RemoteWatch(silent, new RoundCallback(each), server, hasAnswered: true);
+        var display = new RoundCallback(each);
+        var watch = new RemoteWatch(silent, display, server, hasAnswered: true);
         try
         {
             return (await watch.CompleteAsync(id, root, cancellation))!;
+        }
+        catch (ServerException e) when (e.Code == ExitCode.Diverged)
+        {
+            throw DescribeDivergence(display.Status);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
@@ -63,8 +69,21 @@ public static class ServerExtensions
         }
     }
 
+    private static DivergedException DescribeDivergence(Protos.V1.Experiment status)
+    {
+        // An earlier server has the place only in its message.
+        var place = status.Divergence ?? new() { Round = status.RoundsDone + 1 };
+        int? client = place.HasClient ? (int)place.Client : null;
+        int? step = place.HasStep ? (int)place.Step : null;
+        return new((int)place.Round, client, step, status.Message);
+    }
+
     private sealed class RoundCallback(Action<RoundRecord>? each) : IRunDisplay
     {
+        public Protos.V1.Experiment Status { get; private set; } = new();
+
+        public void ReportStatus(Protos.V1.Experiment experiment) => Status = experiment;
+
         public void Finished(RoundRecord round, RunProgress progress) => each?.Invoke(round);
 
         public void Ended(RunEnd end, RunProgress progress)

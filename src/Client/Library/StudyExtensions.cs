@@ -26,7 +26,7 @@ public static class StudyExtensions
     /// <param name="server">The gRPC address of a server that trains the runs. The default, null, trains in this process.</param>
     /// <param name="token">The server's authentication token. The default, null, uses <c>STARLING_TOKEN</c> if it is set.</param>
     /// <param name="tuneSeeds">The number of seeds over which each candidate is averaged.</param>
-    /// <param name="allowOtherCode">Whether to train even if the server has another build of your code.</param>
+    /// <param name="allowOtherCode">Whether to train even if the server has another build of your code, or other settings.</param>
     /// <param name="report">Receives each note and warning that the command would print, from one thread at a time.</param>
     /// <param name="cancellation">Stops the study. Runs that are already on a server continue there, for the next call.</param>
     /// <returns>The rows of <c>table.csv</c>, in its order.</returns>
@@ -114,6 +114,7 @@ public static class StudyExtensions
         var setting = arm.Setting.Values.Keys.Zip(arm.Setting.Labels).ToDictionary();
         return new(arm.Name, setting, row.Mean ?? double.NaN, row.LinearDifference?.Low, row.LinearDifference?.High, row.Verdict)
         {
+            RunFolders = [.. arm.Runs.OrderBy(run => run.Seed).Select(run => run.Folder)],
             Difference = row.LinearDifference?.Mean,
             Ratio = row.Ratio?.Mean,
             RatioLow = row.Ratio?.Low,

@@ -19,6 +19,9 @@ namespace Starling;
 public sealed record StudyRow(
     string Arm, IReadOnlyDictionary<string, string> Setting, double Result, double? Low, double? High, string Verdict)
 {
+    /// <summary>The directories of its runs, by ascending seed. Open one with <see cref="Run(string)"/>, unless it has diverged.</summary>
+    public IReadOnlyList<string> RunFolders { get; init; } = [];
+
     /// <summary>The mean difference from the baseline. Null for the baseline, and for a measure that is compared by ratios.</summary>
     public double? Difference { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Starling.Protos.V1;
 using Experiment = Starling.Experiments.Experiment;
 
@@ -9,6 +10,7 @@ internal sealed class BuildCheck(ServerConnection server, Action<string> report)
 {
     private readonly Lock _lock = new();
     private readonly HashSet<string> _reported = [];
+    private readonly ConcurrentDictionary<ModelKey, Lazy<Task<bool?>>> _moduleMatches = [];
     private Task<IReadOnlyList<SiloBuild>>? _asking;
     private IReadOnlyList<SiloBuild> _builds = [];
 
@@ -20,24 +22,17 @@ internal sealed class BuildCheck(ServerConnection server, Action<string> report)
     public static BuildCheck CreateStrict(ServerConnection server) =>
         new(server, difference => throw new StarlingException($"{difference} To train anyway, pass allowOtherCode: true."));
 
-    /// <summary>Reports the silos that would train an experiment with other code. Built-in components need no call.</summary>
+    /// <summary>Reports the silos that would train an experiment with other code or settings. Built-in components need no call.</summary>
     public async Task CompareAsync(Experiment experiment, CancellationToken cancellation)
     {
-        if (UserAssemblies.ListVersions(experiment) is not { } own)
+        var difference = await CompareAssembliesAsync(experiment, cancellation) ?? await CompareModulesAsync(experiment, cancellation);
+        if (difference is null)
             return;
-        _builds = await LazyInitializer.EnsureInitialized(ref _asking, () => server.ListBuilds(cancellation));
-        var differing = _builds.Where(build => UserAssemblies.ListDiffering(own, build.Assemblies).Length > 0).ToArray();
-        if (differing.Length == 0)
-            return;
-        var assemblies = RunInput.JoinLabels(differing.SelectMany(build => UserAssemblies.ListDiffering(own, build.Assemblies)));
-        var silos = RunInput.JoinLabels(differing.Select(NameSilo).Order(StringComparer.Ordinal));
-        var text = $"The code of {assemblies} on {silos} differs from this program's, and that code would be trained; restart the "
-            + "server with this build.";
         lock (_lock)
         {
-            if (!_reported.Contains(text))
-                report(text);
-            _reported.Add(text);
+            if (!_reported.Contains(difference))
+                report(difference);
+            _reported.Add(difference);
         }
     }
 
@@ -46,11 +41,64 @@ internal sealed class BuildCheck(ServerConnection server, Action<string> report)
     {
         var own = UserAssemblies.ListVersions(experiment);
         var hadOtherCode = HasFinding(run) || UserAssemblies.ListDiffering(own, run.Manifest.Inputs?.Assemblies).Length > 0;
-        return hadOtherCode && _builds.Count > 0 && _builds.All(build => UserAssemblies.ListDiffering(own, build.Assemblies).Length == 0);
+        if (!hadOtherCode || _builds.Any(build => UserAssemblies.ListDiffering(own, build.Assemblies).Length > 0))
+            return false;
+        var hasSameModule = _moduleMatches.GetValueOrDefault(ModelKey.From(experiment))?.Value.GetAwaiter().GetResult();
+        return hasSameModule ?? _builds.Count > 0;
     }
 
     /// <summary>Whether a run records that a silo had other code than its submitter.</summary>
     public static bool HasFinding(StoredRun run) => run.Manifest.ListFindings().Any(finding => finding.Topic == Topics.OtherBuild);
 
+    private async Task<string?> CompareAssembliesAsync(Experiment experiment, CancellationToken cancellation)
+    {
+        if (UserAssemblies.ListVersions(experiment) is not { } own)
+            return null;
+        _builds = await LazyInitializer.EnsureInitialized(ref _asking, () => server.ListBuilds(cancellation));
+        var differing = _builds.Where(build => UserAssemblies.ListDiffering(own, build.Assemblies).Length > 0).ToArray();
+        if (differing.Length == 0)
+            return null;
+        var assemblies = RunInput.JoinLabels(differing.SelectMany(build => UserAssemblies.ListDiffering(own, build.Assemblies)));
+        var silos = RunInput.JoinLabels(differing.Select(NameSilo).Order(StringComparer.Ordinal));
+        return $"The code of {assemblies} on {silos} differs from this program's, and that code would be trained; restart the "
+            + "server with this build.";
+    }
+
+    // One comparison serves all seeds and arms of a model, because each sends the experiment's files.
+    private async Task<string?> CompareModulesAsync(Experiment experiment, CancellationToken cancellation)
+    {
+        if (!experiment.Catalogue.Models.Named(experiment.Model.Kind).HasTrial)
+            return null;
+        var match = _moduleMatches.GetOrAdd(ModelKey.From(experiment), _ => new(() => MatchTrialsAsync(experiment, cancellation)));
+        if (await match.Value != false)
+            return null;
+        return $"The server's {experiment.Model.Kind} computes other results than this program's, so it has other settings or other code; "
+            + "restart the server with the same settings, or declare them as options of the model.";
+    }
+
+    // Returns null if the two trials cannot be compared.
+    private async Task<bool?> MatchTrialsAsync(Experiment experiment, CancellationToken cancellation)
+    {
+        try
+        {
+            using var fitted = new FittedFiles(server);
+            var file = await fitted.Resolve(experiment, cancellation);
+            if (file.Trial is null || await server.CheckAll([file], cancellation) is not [var answer])
+                return null;
+            var served = ProtoMapping.ReadTrial(answer.Trial);
+            return TrialHash.AreComparable(file.Trial, served) ? file.Trial == served : null;
+        }
+        catch (StarlingException)
+        {
+            // A study whose runs are all kept needs no server. Otherwise, its first submission reports the fault.
+            return null;
+        }
+    }
+
     private static string NameSilo(SiloBuild build) => build.Silo == "" ? "the server" : $"silo {build.Silo}";
+
+    private sealed record ModelKey(string Kind, OptionValues Options)
+    {
+        public static ModelKey From(Experiment experiment) => new(experiment.Model.Kind, experiment.Model.Options);
+    }
 }

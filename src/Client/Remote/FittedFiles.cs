@@ -56,6 +56,9 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
         }
 
         experiment = experiment with { Origin = RunOrigins.WithoutGraphs(experiment.Origin) };
+
+        // A server without the model's code passes these versions on to the sites.
+        var assemblies = UserAssemblies.ListVersions(experiment);
         if (ModelForServer.MayBeUnknown(experiment) && (ModelForServer.IsInFile(experiment) || !await Knows(experiment, cancellation)))
         {
             var folder = Path.Combine(_folder.FullName, $"{_number++}");
@@ -64,9 +67,26 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
 
         return new(experiment)
         {
-            Assemblies = UserAssemblies.ListVersions(experiment),
+            Assemblies = assemblies,
+            Trial = model is null ? await Task.Run(() => RunTrial(experiment), cancellation) : model.Module?.Trial,
             SamplesHash = await Task.Run(() => SubmittedSamples.ComputeHash(experiment), cancellation),
         };
+    }
+
+    private static TrialHash? RunTrial(Experiment experiment)
+    {
+        if (!experiment.Catalogue.Models.Named(experiment.Model.Kind).HasTrial)
+            return null;
+        try
+        {
+            // A trial always runs on the CPU, and this machine may lack the server's GPU.
+            return ExperimentSetup.LoadModel(experiment with { Device = "cpu" }).Module?.Trial;
+        }
+        catch (InputException)
+        {
+            // The server may have what this machine lacks. If not, it reports the fault.
+            return null;
+        }
     }
 
     private void Report(string note)

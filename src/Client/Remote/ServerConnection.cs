@@ -36,7 +36,7 @@ internal sealed class ServerConnection : IDisposable
         _servers = new(servers, patience);
         _experiments = new(_servers);
         if (token is not null)
-            _headers.Add("authorization", $"Bearer {token}");
+            _headers.Add("authorization", $"Bearer {token.Trim()}");
     }
 
     public Uri Address => _servers.Address;

@@ -24,6 +24,7 @@ internal static class SubmitMessages
         header.OverrideNotes.Add(file.OverrideNotes);
         header.Assemblies.Add(file.Assemblies?.ToDictionary() ?? []);
         header.SamplesSha256 = file.SamplesHash ?? "";
+        header.Trial = file.Trial?.ToProto();
         var archive = PackCode(program, server);
         if (archive.Length > 0)
         {

@@ -18,6 +18,7 @@ internal static class InputDescription
             Assemblies = UserAssemblies.ListVersions(setup.Experiment),
             LayerGraph = graph?.Nodes,
             Constants = graph?.Constants,
+            Trial = setup.Architecture.Module?.Trial,
             NeedsPlugIn = setup.File.NeedsProgram,
             CallsPlugIn = callsPlugIn,
             Python = callsPlugIn ? program!.PythonSignature : null,

@@ -36,6 +36,9 @@ internal enum InputKind
 
     InitialParameters,
 
+    /// <summary>See <see cref="TrialHash"/>. It follows from the entries above, so it is named only if they are unchanged.</summary>
+    Trial,
+
     /// <summary>The resolved experiment file.</summary>
     Keys,
 
@@ -68,7 +71,7 @@ internal sealed record RunInput(InputKind Kind, string Name, string Hash)
 
     /// <summary>Whether it may differ between the seeds of one experiment.</summary>
     public bool DependsOnSeed => Kind is InputKind.Constants or InputKind.FrozenTensors or InputKind.Samples or InputKind.Partition
-        or InputKind.InitialParameters or InputKind.Keys;
+        or InputKind.InitialParameters or InputKind.Trial or InputKind.Keys;
 
     /// <summary>Returns the <see cref="Label"/> for a <see cref="Name"/>.</summary>
     public static string GetLabel(string name) => name == NotebookFile.Name ? "the notebook's definitions" : OpenedFiles.ShortenName(name);

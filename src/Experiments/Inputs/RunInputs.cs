@@ -82,6 +82,8 @@ internal sealed class RunInputs
             changes.AddRange(ListPlugInChanges(other));
         else if (other is { CallsPlugIn: true, _origin.IsCurrent: true })
             changes.AddRange(other.Entries.Where(entry => entry.Kind == InputKind.PlugIn && !HasAssembly(entry.Name)));
+        if (changes.Exists(change => change.Kind is < InputKind.Trial and not InputKind.Edits))
+            changes.RemoveAll(change => change.Kind == InputKind.Trial);
         return [.. changes.OrderBy(change => change.Kind)];
     }
 
@@ -134,6 +136,7 @@ internal sealed class RunInputs
             (InputKind.Samples, "the samples", hashes.Data),
             (InputKind.Partition, "the partition", hashes.Partition),
             (InputKind.InitialParameters, "the initial parameters", hashes.Initial),
+            (InputKind.Trial, "the module's settings", _recorded.Trial?.Sha256),
             (InputKind.Keys, "the keys", hashes.Experiment),
             (InputKind.Kernels, "the kernel signature", _origin.Kernels.ToString()),
             (InputKind.Python, "the PyTorch version or processor", _recorded.Python),
@@ -175,8 +178,13 @@ internal sealed class RunInputs
     {
         if (entry.DependsOnSeed && Seed != other.Seed)
             return false;
+        if (entry.Kind == InputKind.Trial)
+            return TrialHash.AreComparable(_recorded.Trial, other._recorded.Trial) && HasModelKeysOf(other);
         return entry.Kind != InputKind.InitialParameters || (DescribeInitialRule() is { } rule && rule == other.DescribeInitialRule());
     }
+
+    private bool HasModelKeysOf(RunInputs other) => _origin.Text == other._origin.Text
+        || ModelDescription.SettingsOf(_origin.Text).SequenceEqual(ModelDescription.SettingsOf(other._origin.Text));
 
     // Initial parameters are comparable only if the same code has computed them. Returns null if that code is not known.
     private string? DescribeInitialRule()

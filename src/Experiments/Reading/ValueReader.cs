@@ -58,13 +58,14 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
         return (string?)Fault(scalar, path, $"'{Clip(scalar.Text)}' is unknown{suggestion}; allowed: {Allowed.Values(key)}{hint}");
     }
 
-    private static string Hint(string suggestion, string word, string path) => suggestion switch
+    private string Hint(string suggestion, string word, string path) => suggestion switch
     {
         // FedBuff is published as an algorithm, but here it is a schedule.
         _ when path == "algorithm.name" && word.Equals("fedbuff", StringComparison.OrdinalIgnoreCase) =>
             "; FedBuff is a schedule: use algorithm: { name: fedavg, weighting: uniform } with schedule: { kind: buffered, size: 5 } "
                 + "and a devices section, as in examples/asynchrony/fedbuff.yaml",
-        "" when path is "algorithm.name" or "model.kind" or "data.source" => "; if a plug-in defines it, pass that file too",
+        "" when !TakesInputsOnly && path is "algorithm.name" or "model.kind" or "data.source" =>
+            "; if a plug-in defines it, pass that file too",
         "" when path.StartsWith("evaluation.metrics", StringComparison.Ordinal) =>
             "; for a metric of your own, define metrics(self, model, batch) in a starling.Task",
         _ => "",

@@ -27,6 +27,10 @@ internal sealed record ManifestInputs
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Constants { get; init; }
 
+    /// <summary>What a TorchSharp module computed in its trial, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TrialHash? Trial { get; init; }
+
     /// <inheritdoc cref="ResolvedFile.NeedsProgram"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsPlugIn { get; init; }

@@ -43,6 +43,9 @@ public sealed partial class ResolvedFile
     /// <summary>In a submission, the versions of the submitter's assemblies that the experiment uses, or null.</summary>
     internal IReadOnlyDictionary<string, string>? Assemblies { get; init; }
 
+    /// <summary>In a submission, what the submitter's TorchSharp module computed in its trial, or null.</summary>
+    internal TrialHash? Trial { get; init; }
+
     /// <summary>In a submission, the hash of the submitter's TorchSharp dataset, or null.</summary>
     internal string? SamplesHash { get; init; }
 

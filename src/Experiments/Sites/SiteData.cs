@@ -11,6 +11,9 @@ internal sealed record SiteData(Dataset Samples)
 
     public string? TestFile { get; init; }
 
+    /// <summary>Test samples in place of <see cref="TestFile"/>.</summary>
+    public Dataset? TestSamples { get; init; }
+
     /// <summary>Whether the client evaluates on the test samples of its task.</summary>
     public bool EvaluatesTask { get; init; }
 
@@ -23,7 +26,7 @@ internal sealed record SiteData(Dataset Samples)
             return LoadTask(experiment, client, input.Classes);
         if (client is not null && TrainFile is null && Samples.Count == 0)
             throw new InputException("--data: missing, and the experiment is not a test bed; give this client's .npz or .csv file.");
-        if (EvaluatesTask && TestFile is null)
+        if (EvaluatesTask && TestFile is null && TestSamples is null)
             throw new InputException("--evaluate: the experiment's model is not a task; give the test samples with --test-data.");
 
         var rules = TableRules.From(experiment.Data.Options);
@@ -31,7 +34,11 @@ internal sealed record SiteData(Dataset Samples)
         if (Reader is { IsForStatistics: true } && ExternalSource.ListColumns(experiment.Data.Options) is { } columns)
             input = input with { Features = columns.Count };
         var train = Fit("data", TrainFile is null ? Samples : Reader!.Read(TrainFile, rules, input.Image, TestFile), input, hasClasses);
-        var test = TestFile is null ? null : Fit("--test-data", Reader!.Read(TestFile, rules, input.Image), input, hasClasses);
+        Dataset? test = null;
+        if (TestSamples is not null)
+            test = Fit(nameof(TestSamples), TestSamples, input, hasClasses);
+        else if (TestFile is not null)
+            test = Fit("--test-data", Reader!.Read(TestFile, rules, input.Image), input, hasClasses);
         Reader?.Checking = SiteCheck.None;
         return (train, test);
     }
@@ -43,6 +50,8 @@ internal sealed record SiteData(Dataset Samples)
             throw new InputException($"--data: the task {name} has its own samples; join without this option.");
         if (TestFile is not null)
             throw new InputException($"--test-data: the task {name} has its own samples; use --evaluate instead.");
+        if (TestSamples is not null)
+            throw new InputException($"TestSamples: the task {name} has its own samples; set EvaluatesTask instead.");
         var data = TaskSetup.OwnSamples(experiment, id, EvaluatesTask);
         if (EvaluatesTask && data.Test is null)
             throw new InputException($"--evaluate: {name}.data has no test samples; return some, or join without this option.");

@@ -18,6 +18,16 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
     private readonly List<PythonProcess> _all = [], _idle = [];
     private readonly Dictionary<PythonProcess, (long Since, CancellationToken Borrower)> _loans = [];
 
+    /// <inheritdoc cref="IPlugInWorkers.HasFailedGpuAllocation"/>
+    public bool HasFailedGpuAllocation
+    {
+        get
+        {
+            lock (_gate)
+                return _all.Exists(process => process.GpuVectors is { HasFailedAllocation: true });
+        }
+    }
+
     /// <summary>Waits for a process on one of the model's devices. It has the model if any idle one does.</summary>
     /// <param name="model">The model.</param>
     /// <param name="cancellation">The token of the experiment. It ends the wait, and tells experiments apart.</param>

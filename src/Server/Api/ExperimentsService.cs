@@ -147,7 +147,7 @@ internal sealed class ExperimentsService(
         foreach (var files in all)
         {
             found.Add(await submissions.Check(files, cancellation));
-            response.Submitted.Add(new Submitted { Faults = { found[^1].Faults } });
+            response.Submitted.Add(new Submitted { Faults = { found[^1].Faults }, Trial = found[^1].Trial?.ToProto() });
         }
 
         return (found, response);
@@ -195,6 +195,7 @@ internal sealed class ExperimentsService(
             all[^1].PlugIn = plugIn;
             all[^1].Findings = ProtoMapping.ReadFindings(message.Header);
             all[^1].Assemblies = ProtoMapping.ReadAssemblies(message.Header);
+            all[^1].Trial = ProtoMapping.ReadTrial(message.Header.Trial);
             all[^1].SamplesHash = message.Header.SamplesSha256;
         }
         else if (all.Count == 0)

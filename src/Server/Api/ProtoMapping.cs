@@ -25,6 +25,28 @@ internal static class ProtoMapping
         return header.Assemblies.ToDictionary();
     }
 
+    /// <exception cref="InputException">A field is not a hash.</exception>
+    public static TrialHash? ReadTrial(ModuleTrial? trial)
+    {
+        if (trial is null)
+            return null;
+        if (!PlugInCode.IsHash(trial.Conditions) || !PlugInCode.IsHash(trial.Sha256))
+            throw new InputException("trial: conditions and sha256 must have 64 hexadecimal digits; correct them, or omit the field.");
+        return new(trial.Conditions, trial.Sha256);
+    }
+
+    public static ModuleTrial ToProto(this TrialHash trial) => new() { Conditions = trial.Conditions, Sha256 = trial.Sha256 };
+
+    private static Divergence ToProto(DivergencePlace place)
+    {
+        var message = new Divergence { Round = (uint)place.Round };
+        if (place.Client is { } client)
+            message.Client = (uint)client;
+        if (place.Step is { } step)
+            message.Step = (uint)step;
+        return message;
+    }
+
     private static IEnumerable<RunFinding> ReadWarnings(string field, string topic, string[] texts)
     {
         const int MaxCount = 64, MaxLength = 4096;
@@ -48,6 +70,7 @@ internal static class ProtoMapping
         Rounds = (uint)info.Submission.Rounds,
         Message = info.Status.Message,
         FinalHash = info.Status.FinalHash ?? "",
+        Divergence = info.Status.Divergence is { } place ? ToProto(place) : null,
         SubmittedAtMs = info.Submission.SubmittedAt.ToUnixTimeMilliseconds(),
         MixedKernels = info.MixedKernels,
         Submitter = info.Submission.Submitter ?? "",

@@ -6,6 +6,10 @@ namespace Starling.Server.Api;
 /// <param name="served">The server's catalogue.</param>
 internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : IDisposable
 {
+    private const string MissingComponent =
+        "The server lacks this component of your program. Start the server from that program, with its `serve` command or with "
+        + "StarlingServer.StartAsync.";
+
     // Python code may never return, or may wait for a worker that is training. The next validation then starts beside it.
     private static readonly TimeSpan _pythonTurn = TimeSpan.FromSeconds(10);
 
@@ -29,7 +33,10 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         }
         catch (InputException e)
         {
-            throw new InputException(HideFolder(e.Faults, files.Folder));
+            var faults = HideFolder(e.Faults, files.Folder);
+            if (e.HasUnknownName && files.Assemblies.Count > 0)
+                throw new InputException([.. faults, MissingComponent]);
+            throw new InputException(faults);
         }
         catch (Exception e) when (MemoryBudget.IsExhausted(e))
         {

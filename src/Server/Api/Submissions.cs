@@ -45,12 +45,15 @@ internal sealed class Submissions(
     {
         try
         {
-            return new(files, await _loader.Load(files, loaded => Read(files, loaded), cancellation), []);
+            return await _loader.Load(files, Accept, cancellation);
         }
         catch (InputException e)
         {
             return new(files, null, e.Faults);
         }
+
+        CheckedExperiment Accept(LoadedSubmission loaded) =>
+            new(files, Read(files, loaded), []) { Trial = loaded.Setup.Architecture.Module?.Trial };
     }
 
     /// <summary>Stores experiments without faults, all or none, and starts them.</summary>
@@ -117,6 +120,7 @@ internal sealed class Submissions(
             ProgramArchive = archive,
             OpenedFiles = files.PlugIn?.OpenedFiles,
             Assemblies = ListExpectedAssemblies(experiment, files),
+            Trial = ChooseExpectedTrial(setup.Architecture.Module?.Trial, files.Trial),
             HasGpuWorkers = loaded.HasGpuWorkers,
             Submitter = files.Submitter,
             Sites = experiment.Federation.Sites,
@@ -133,9 +137,20 @@ internal sealed class Submissions(
     }
 
     // Where the submitter has no version, the other silos are compared with this one.
-    private static Dictionary<string, string>? ListExpectedAssemblies(Experiment experiment, IncomingFiles files) =>
-        UserAssemblies.ListVersions(experiment)
-            ?.ToDictionary(own => own.Key, own => files.Assemblies.GetValueOrDefault(own.Key, own.Value));
+    private static Dictionary<string, string>? ListExpectedAssemblies(Experiment experiment, IncomingFiles files)
+    {
+        var expected = UserAssemblies.ListVersions(experiment)?.ToDictionary() ?? [];
+
+        // Without the model's code, the sites can be compared only with the submitter.
+        var lacksModel = experiment.Model.Kind == ExternalModel.Kind.Name;
+        foreach (var (name, version) in files.Assemblies.Where(assembly => lacksModel || expected.ContainsKey(assembly.Key)))
+            expected[name] = version;
+        return expected.Count > 0 ? expected : null;
+    }
+
+    // The same holds if the submitter has another kind of machine.
+    private static TrialHash? ChooseExpectedTrial(TrialHash? own, TrialHash? submitted) =>
+        TrialHash.AreComparable(own, submitted) ? submitted : own;
 
     private List<string> Store(IReadOnlyList<CheckedExperiment> all)
     {
@@ -197,7 +212,11 @@ internal sealed class Submissions(
 /// <param name="Files">What was sent.</param>
 /// <param name="Submission">What is to be stored of it, but for its inputs; null where it has faults.</param>
 /// <param name="Faults">Why it cannot be run, a sentence each.</param>
-internal sealed record CheckedExperiment(IncomingFiles Files, Submission? Submission, IReadOnlyList<string> Faults);
+internal sealed record CheckedExperiment(IncomingFiles Files, Submission? Submission, IReadOnlyList<string> Faults)
+{
+    /// <summary>What this silo's TorchSharp module computed in its trial, or null.</summary>
+    public TrialHash? Trial { get; init; }
+}
 
 /// <summary>Receives the files of a submission, one after another, into a temporary folder that is deleted on disposal.</summary>
 internal sealed class IncomingFiles : IDisposable
@@ -233,6 +252,9 @@ internal sealed class IncomingFiles : IDisposable
 
     /// <summary>The versions of the sender's .NET assemblies, by their file names.</summary>
     public Dictionary<string, string> Assemblies { get; set; } = [];
+
+    /// <summary>What the sender's TorchSharp module computed in its trial, or null.</summary>
+    public TrialHash? Trial { get; set; }
 
     /// <summary>The hash of the sender's TorchSharp dataset, or empty.</summary>
     public string SamplesHash { get; set; } = "";

@@ -23,7 +23,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         {
             if (TryReadSubmission(id) is not { } submission || submission.CountExternalClients() == 0 || !IsInvited(submission))
                 continue;
-            if (CanRun(submission))
+            if (CanRun(id, submission))
                 runnable.Add(id);
             else
                 paused.Add(id);
@@ -46,13 +46,15 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
             from id in silo.Store.Active().Except(hello.Skipped)
             let submission = TryReadSubmission(id)
             where submission is not null && IsExternal(submission, hello.Client) && IsInvited(submission)
-            where silo.Store.Status(id).IsActive && CanRun(submission)
+            where silo.Store.Status(id).IsActive && CanRun(id, submission)
             orderby submission.SubmittedAt
             select id;
         return waiting.FirstOrDefault() ?? throw new NoExperimentException(isFollower: true);
     }
 
-    private bool CanRun(Submission submission) => submission.ProgramName is null || silo.Experiments.Code.CanRun(submission);
+    // For a plug-in that an earlier version recorded without its name, only loading can tell.
+    private bool CanRun(string id, Submission submission) =>
+        submission is { Program: not null, ProgramName: null } || silo.Experiments.Code.CanRun(id, submission);
 
     private static bool IsExternal(Submission submission, uint client) => submission.CountExternalClients() is > 0 and var count
         && (submission.Clients == 0 || (client >= submission.Clients - count && client < submission.Clients));

@@ -20,7 +20,7 @@ internal sealed class FederationService(
     {
         if (gateway.Obstacle is { } obstacle)
             throw Error(StatusCode.Unavailable, obstacle);
-        var (slot, status, hello, submitter) = await Admit(requestStream, context);
+        var (slot, status, hello, submission) = await Admit(requestStream, context);
         if (slot is null || !status.IsActive)
         {
             await finalModel.Finish(hello, status.ToFinished(), responseStream, context.CancellationToken);
@@ -33,7 +33,7 @@ internal sealed class FederationService(
         using var broken = context.CancellationToken.Register(() => session.End(StatusCode.Cancelled, ConnectionLost));
         using var unloaded = slot.Experiment.Unloaded.Register(() => EndIfReloaded(session).Ignore());
         using var streaming = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        Welcome(session, hello, submitter);
+        Welcome(session, hello, submission);
         var sending = Send(session, responseStream, streaming.Token);
         var receiving = Receive(session, requestStream, streaming.Token);
         var end = await session.Ended;
@@ -158,7 +158,7 @@ internal sealed class FederationService(
             if (!isNamed && !now.IsActive && hello.Follow)
                 throw new NoExperimentException(isFollower: true);
             hello.WantsFinalModel &= isNamed || now.IsActive;
-            return new(found, now, hello, submission.Submitter);
+            return new(found, now, hello, submission);
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class FederationService(
 
     private static RpcException Error(StatusCode code, string why) => new(new(code, why));
 
-    private static void Welcome(ClientSession session, Hello hello, string? submitter)
+    private static void Welcome(ClientSession session, Hello hello, Submission submission)
     {
         var slot = session.Slot;
         var (configuration, laterKeys, _) = slot.Experiment.Invitation.Value;
@@ -193,7 +193,7 @@ internal sealed class FederationService(
                 HeartbeatSeconds = Gateway.HeartbeatSeconds,
                 KernelSignature = slot.Kernels,
                 ProgramSha256 = slot.ProgramHash,
-                Assemblies = { UserAssemblies.ListVersions(slot.Setup.Experiment)?.ToDictionary() ?? [] },
+                Assemblies = { ListAssemblies(slot.Setup.Experiment, submission) },
                 LaterKeys = { laterKeys },
                 Columns = { inputs.Columns },
                 ClassNames = { inputs.ClassNames },
@@ -203,10 +203,19 @@ internal sealed class FederationService(
                 SupportsDeclining = true,
                 Statistics = slot.Experiment.AwaitedStatistics?.ToRequest(),
                 Metrics = { slot.Setup.SiteMetrics?.Metrics.Select(metric => metric.Name) ?? [] },
-                Submitter = submitter ?? "",
+                Submitter = submission.Submitter ?? "",
                 Tensors = { hello.WantsTensors ? slot.Setup.Architecture.Layout.Slots.Select(DescribeTensor) : [] },
             },
         });
+    }
+
+    // The submitter's versions stand in for the code that this silo lacks.
+    private static Dictionary<string, string> ListAssemblies(Starling.Experiments.Experiment experiment, Submission submission)
+    {
+        var assemblies = UserAssemblies.ListVersions(experiment)?.ToDictionary() ?? [];
+        foreach (var (name, version) in submission.Assemblies?.ToArray() ?? [])
+            assemblies.TryAdd(name, version);
+        return assemblies;
     }
 
     private static TensorInfo DescribeTensor(TensorSlot tensor) =>
@@ -251,7 +260,7 @@ internal sealed class FederationService(
     }
 
     // The slot is null if the experiment is over.
-    private sealed record Admission(Slot? Slot, ExperimentStatus Status, Hello Hello, string? Submitter);
+    private sealed record Admission(Slot? Slot, ExperimentStatus Status, Hello Hello, Submission Submission);
 }
 
 /// <summary>Reads messages of clients.</summary>

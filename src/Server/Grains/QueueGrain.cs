@@ -61,7 +61,7 @@ internal sealed class QueueGrain(SiloResources silo, IGrainFactory grains) : Gra
 
     private async Task Read()
     {
-        await _capacities.Update(silo.DescribeCapacity());
+        await _capacities.Update(silo.DescribeCapacity(), _submissions.Values);
         var begin = silo.Time.GetTimestamp();
         _plan.Update(_capacities.Known, await Task.Run(ReadLine));
         _read = silo.Time.GetTimestamp();
@@ -83,15 +83,16 @@ internal sealed class QueueGrain(SiloResources silo, IGrainFactory grains) : Gra
             .ThenBy(entry => entry.Submission.SubmittedAt)
             .ThenBy(entry => entry.Id, StringComparer.Ordinal)
             .ToArray();
-        _waitingForGpu = GpuTurns.FindWaiting(line.Where(entry => CanRun(entry.Submission)));
+        _waitingForGpu = GpuTurns.FindWaiting(line.Where(entry => CanRun(entry.Id, entry.Submission)));
         return Array.FindAll(line, entry => TakesPlace(entry.Id));
     }
 
-    private bool CanRun(Submission submission) => Array.Exists(_capacities.Known, capacity => capacity.Code.CanRun(submission));
+    private bool CanRun(string id, Submission submission) =>
+        Array.Exists(_capacities.Known, capacity => capacity.Code.CanRun(id, submission));
 
     // Others would hold it while they wait: for external clients, for a GPU, or for the silos to be restarted with their program.
     private bool TakesPlace(string id) =>
-        SubmissionOf(id) is { ExternalClients: 0 } submission && CanRun(submission) && !_waitingForGpu.Contains(id);
+        SubmissionOf(id) is { ExternalClients: 0 } submission && CanRun(id, submission) && !_waitingForGpu.Contains(id);
 
     // Without its text, which may be long. A damaged one begins and fails, which says what is wrong with it.
     private Submission SubmissionOf(string id)

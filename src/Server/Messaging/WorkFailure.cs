@@ -3,7 +3,7 @@ using System.Data.Common;
 namespace Starling.Server.Messaging;
 
 /// <summary>Why a client has no result.</summary>
-/// <param name="Round">For <see cref="FailureKind.Damaged"/>, the round whose state is damaged.</param>
+/// <param name="Round">For <see cref="FailureKind.Damaged"/>, the round whose state is damaged. Also the round of a divergence.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.WorkFailure")]
@@ -21,6 +21,14 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
     [Id(5)]
     public string? Silo { get; init; }
 
+    /// <inheritdoc cref="DivergedException.Client"/>
+    [Id(6)]
+    public int? Client { get; init; }
+
+    /// <inheritdoc cref="DivergedException.Step"/>
+    [Id(7)]
+    public int? Step { get; init; }
+
     public static WorkFailure From(Exception e) => From(e, program: null);
 
     /// <param name="program">The plug-in whose exceptions get their file and line, or null.</param>
@@ -29,7 +37,7 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
         WorkFailedException { Failure: var failure } => failure,
         _ when MemoryBudget.IsExhausted(e) => new(FailureKind.Failed, MemoryBudget.Exhausted) { IsOutOfMemory = true },
         _ when GpuMemory.IsExhausted(e) => new(FailureKind.Failed, GpuMemory.Advice),
-        DivergedException => new(FailureKind.Diverged, e.Message),
+        DivergedException place => new(FailureKind.Diverged, e.Message, place.Round) { Client = place.Client, Step = place.Step },
         StorageException { Key: { Table: Table.Commit or Table.Server or Table.Client or Table.Output } row } =>
             new(FailureKind.Damaged, e.Message, row.Round),
         _ when StorageException.IsDiskFull(e) => new(FailureKind.Interrupted, $"{StorageException.DiskFull} {e.Message}"),
@@ -57,9 +65,12 @@ internal sealed class WorkFailedException(WorkFailure failure) : Exception(failu
     public WorkFailure Failure => failure;
 
     /// <summary>The failure of a round that lacks replies because training diverges at some external clients.</summary>
-    public static WorkFailedException ForDivergedSites(int round, IEnumerable<int> clients) => new(new(
-        FailureKind.Diverged,
-        $"Training diverged in round {round} at {Waiting.Names([.. clients])}; lower local.learning_rate, or set data.normalise."));
+    public static WorkFailedException ForDivergedSites(int round, IEnumerable<int> clients)
+    {
+        int[] all = [.. clients];
+        var reason = $"Training diverged in round {round} at {Waiting.Names([.. all])}; lower local.learning_rate, or set data.normalise.";
+        return new(new(FailureKind.Diverged, reason, round) { Client = all.Min(client => (int?)client) });
+    }
 
     /// <summary>Throws the failure of the lowest client that failed for another reason than being dropped, if there is one.</summary>
     public static void ThrowIfFatal(IEnumerable<BlockResult> blocks)

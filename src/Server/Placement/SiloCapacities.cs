@@ -14,7 +14,8 @@ internal sealed class SiloCapacities(ClusterView cluster, TimeProvider time, IGr
     public bool AreMerged { get; private set; }
 
     /// <param name="own">This silo's capacity.</param>
-    public async Task Update(SiloCapacity own)
+    /// <param name="active">The active experiments. A silo that may lack their components is asked every time.</param>
+    public async Task Update(SiloCapacity own, IReadOnlyCollection<Submission> active)
     {
         var addresses = cluster.Silos;
         AreMerged = !cluster.AllKnow(typeof(IPlacementGrain));
@@ -27,6 +28,8 @@ internal sealed class SiloCapacities(ClusterView cluster, TimeProvider time, IGr
 
         foreach (var gone in _answers.Keys.Except(addresses).ToArray())
             _answers.Remove(gone);
+        foreach (var doubtful in Known.Where(silo => active.Any(silo.Code.MayLackComponents)))
+            _answers.Remove(doubtful.Address);
         Task asking = Task.WhenAll(addresses.Where(MustAsk).Select(address => AskSilo(address, own)));
         asking.Ignore();
         await Task.WhenAny(asking.WaitAsync(_timeout, time));

@@ -52,7 +52,7 @@ internal sealed class SiloPlan(TimeProvider time)
     /// <summary>Adds an experiment that was submitted after the last update to the end of the line.</summary>
     public void Enqueue(string id, Submission submission)
     {
-        var entry = new Entry(submission) { IsQueued = true };
+        var entry = new Entry(id, submission) { IsQueued = true };
         _entries.Add(id, entry);
         AdmitEntry(entry);
     }
@@ -102,7 +102,7 @@ internal sealed class SiloPlan(TimeProvider time)
     // A new activation of the queue finds the running experiments where they are.
     private Entry CreateEntry(string id, ExperimentPhase phase, Submission submission)
     {
-        var entry = new Entry(submission);
+        var entry = new Entry(id, submission);
         if (phase == ExperimentPhase.Running)
             entry.Loaded.UnionWith(_silos.Where(silo => silo.Capacity.Loaded.Contains(id)).Select(silo => silo.Address));
         return entry;
@@ -113,7 +113,7 @@ internal sealed class SiloPlan(TimeProvider time)
         // A resumed experiment tries all silos again, and so does one whose last suitable silo has left.
         if (entry.Excluded.Count > 0 && (entry.IsQueued || !ListSuitable(entry).Any()))
             entry.Excluded.Clear();
-        if (FindSilo(entry.Home) is { } home)
+        if (FindSilo(entry.Home) is { } home && entry.CanRunOn(home))
             home.Runs++;
         else
             entry.Home = null;
@@ -184,7 +184,7 @@ internal sealed class SiloPlan(TimeProvider time)
     // The size is only an estimate, so an experiment that seems too large for every silo still gets the largest.
     private IEnumerable<SiloLoad> ListSuitable(Entry entry)
     {
-        var able = Array.FindAll(_silos, silo => silo.Capacity.Code.CanRun(entry.Submission) && !entry.Excluded.Contains(silo.Address));
+        var able = Array.FindAll(_silos, silo => entry.CanRunOn(silo) && !entry.Excluded.Contains(silo.Address));
         var largest = able.Select(silo => silo.Capacity.Memory).DefaultIfEmpty().Max();
         return able.Where(silo => silo.Capacity.Memory >= Math.Min(entry.Bytes, largest));
     }
@@ -209,9 +209,9 @@ internal sealed class SiloPlan(TimeProvider time)
     }
 
     // An experiment, and the addresses of its silos.
-    private sealed class Entry(Submission submission)
+    private sealed class Entry(string id, Submission submission)
     {
-        public Submission Submission => submission;
+        public bool CanRunOn(SiloLoad silo) => silo.Capacity.Code.CanRun(id, submission);
 
         public long Bytes => submission.ResidentBytes;
 

@@ -73,6 +73,7 @@ internal static class RunPublisher
     [
         .. SiloComparison.CompareBuilds(store, run.Experiment.Id, submission),
         .. submission?.Findings ?? [],
+        .. SiloComparison.ListWorkerFindings(store, run.Experiment.Id),
         .. RunFinding.CreateAll(Severities.Warning, "other_code", store.DescribeOtherCode(run.Experiment.Id)),
         .. run.Experiment.Setup.HasExternalClients ? run.Experiment.Sites.ListStatisticsFindings() : [],
         .. SiteSummary.ListFindings(run),

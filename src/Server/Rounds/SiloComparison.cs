@@ -6,6 +6,9 @@ namespace Starling.Server.Rounds;
 internal static class SiloComparison
 {
     private const int MaxNamedFiles = 5;
+    private const string OtherModule =
+        "The server's module computes other results than the submitted one, so it has other settings or other code. Restart every silo "
+        + "with the submitter's program and settings, and run the experiment again.";
 
     /// <summary>Reads the stored reports of an experiment, and compares them.</summary>
     public static SiloInputs ReadInputs(ExperimentStore store, string id, Submission? submission) =>
@@ -14,11 +17,12 @@ internal static class SiloComparison
     /// <summary>Returns a finding if silos have loaded an experiment with other C# code than it was submitted with.</summary>
     public static RunFinding[] CompareBuilds(ExperimentStore store, string id, Submission? submission)
     {
-        if (submission?.Assemblies is null)
+        if (submission is null or { Assemblies: null, Trial: null })
             return [];
-        var reports = Array.FindAll(SiloReport.ReadAll(store.Records, id), report => report.DifferingAssemblies is not null);
+        var all = SiloReport.ReadAll(store.Records, id);
+        var reports = Array.FindAll(all, report => report.DifferingAssemblies is not null);
         if (reports.Length == 0)
-            return [];
+            return Array.Exists(all, report => report.HasOtherModule) ? [new(Severities.Misleading, Topics.OtherBuild, OtherModule)] : [];
         var assemblies = RunInput.JoinLabels(reports.SelectMany(report => report.DifferingAssemblies!).Order(StringComparer.Ordinal));
 
         // The silos are named only in their logs, so that all runs of a study share one note.
@@ -26,6 +30,10 @@ internal static class SiloComparison
             + "Restart every silo with the submitted build, and run the experiment again.";
         return [new(Severities.Misleading, Topics.OtherBuild, text)];
     }
+
+    /// <summary>Returns what the workers of all silos have noted, also before the experiment was last loaded.</summary>
+    public static IEnumerable<RunFinding> ListWorkerFindings(ExperimentStore store, string id) => RunFinding.CreateAll(
+        Severities.Warning, Topics.PlugIn, SiloReport.ReadAll(store.Records, id).SelectMany(report => report.WorkerNotes ?? []));
 
     /// <summary>Merges reports, and describes their differences. The order of the reports has no effect.</summary>
     /// <param name="submitted">The hashes of the files that the submitter's import has read, or null.</param>

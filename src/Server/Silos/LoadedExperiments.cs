@@ -71,8 +71,8 @@ internal sealed class LoadedExperiments(
         var home = Path.Combine(folder, ExperimentId.Require(id));
         CopyInputs(id, submission, home);
         var reporter = new SiloReporter(store, id, silo, log);
-        var components = _code.Open(submission, home, reporter, () => Forget(id), forgotten);
-        var experiment = ExperimentFile.ParseStored(submission.Text, home, components);
+        var components = _code.Open(id, submission, home, reporter, () => Forget(id), forgotten);
+        var experiment = _code.Parse(id, submission, home, components);
         experiment = RecordedKeys.Restore(experiment, submission.Resolved);
         experiment = experiment.WithMetrics(SubmissionVersions.HasFloat32Metrics(submission.Version));
 

@@ -33,12 +33,13 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
         Acquire(GraphKey, () => new(GraphKey, served.GraphWorkers!, Folder: null), retiresUnused: false);
 
     /// <summary>Reserves the silo's GPUs for a plug-in, unless another one uses them. A GPU has only one worker.</summary>
+    /// <remarks>After a failed allocation, it also fails until that worker's experiments have ended, and then replaces it.</remarks>
     public bool TryClaimGpus(PlugInLease lease)
     {
         lock (_lock)
         {
             lease.UsesGpus = _entries.Values
-                .Where(entry => !entry.Leases.Contains(lease))
+                .Where(entry => !MayShareWorkers(entry, lease))
                 .All(entry => !entry.Leases.Exists(other => other.UsesGpus) && entry.Workers.TryReleaseGpus());
 
             // The server's own workers open the GPUs at startup, before they have an entry.
@@ -57,6 +58,16 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
             foreach (var entry in _entries.Values.ToArray())
                 Evict(entry);
         }
+    }
+
+    private static bool MayShareWorkers(Entry entry, PlugInLease lease)
+    {
+        if (!entry.Leases.Contains(lease))
+            return false;
+
+        // An experiment has a lease for each device, and must not wait for itself.
+        var hasStarted = lease.Experiment is { } id && entry.Leases.Exists(other => other.UsesGpus && other.Experiment == id);
+        return hasStarted || !entry.Workers.HasFailedGpuAllocation;
     }
 
     private PlugInLease Acquire(string key, Func<Entry> createEntry, bool retiresUnused)

@@ -22,6 +22,12 @@ internal sealed class PlugInLease : IDisposable
     /// <summary>Whether <see cref="PlugInCache.TryClaimGpus"/> has succeeded for it.</summary>
     public bool UsesGpus { get; set; }
 
+    /// <summary>The id of its experiment, or null while a submission is validated.</summary>
+    public string? Experiment { get; set; }
+
+    /// <inheritdoc cref="IPlugInWorkers.HasFailedGpuAllocation"/>
+    public bool HasFailedGpuAllocation => _workers.HasFailedGpuAllocation;
+
     /// <summary>Called when the GPU worker is killed because of another experiment.</summary>
     public Action? OnVectorsLost { get; set; }
 

@@ -16,23 +16,28 @@ internal sealed class SiloReporter(ExperimentStore store, string id, string silo
     /// <summary>Whether <see cref="ReportSetup"/> has found the data, the model and the C# code of the submission.</summary>
     public bool MatchesSubmission { get; private set; }
 
-    /// <summary>Stores the report once the experiment is loaded. Without Python and without a difference, there is none.</summary>
+    /// <summary>Stores the report once the experiment is loaded. Without Python, a difference or a note, there is none.</summary>
     public void ReportSetup(Submission submission, RunSetup setup)
     {
         var keys = SetupKeys.ListDiffering(submission.Resolved, setup.File.Text);
         var signature = setup.File.NeedsProgram ? setup.File.Program?.PythonSignature : null;
         var assemblies = UserAssemblies.ListDiffering(UserAssemblies.ListVersions(setup.Experiment), submission.Assemblies);
-        MatchesSubmission = keys.Count == 0 && assemblies.Length == 0;
-        if (MatchesSubmission && signature is null)
-            return;
+        var hasOtherModule = TrialHash.Differ(setup.Architecture.Module?.Trial, submission.Trial);
+        MatchesSubmission = keys.Count == 0 && assemblies.Length == 0 && !hasOtherModule;
         foreach (var assembly in assemblies)
             log?.OtherBuild(id, assembly);
         lock (_lock)
         {
-            _report = new(silo, keys, signature, Files: null) { DifferingAssemblies = assemblies.Length > 0 ? assemblies : null };
+            _report = new(silo, keys, signature, Files: null)
+            {
+                DifferingAssemblies = assemblies.Length > 0 ? assemblies : null,
+                HasOtherModule = hasOtherModule,
+            };
             _isOutdated = true;
             Save();
         }
+
+        setup.Experiment.PlugInRun?.WatchNotes(ReportNotes);
     }
 
     /// <summary>Adds what a worker has opened. The record is written before the result of that worker's call can be committed.</summary>
@@ -44,19 +49,40 @@ internal sealed class SiloReporter(ExperimentStore store, string id, string silo
             _opened ??= new(plugInFolder: "");
             foreach (var file in files)
                 file.AddTo(_opened);
-            try
-            {
-                Save();
-            }
-            catch (Exception e) when (e is OperationCanceledException || StorageException.IsUnavailable(e))
-            {
-                // The call has succeeded, and the next one tries again.
-            }
+            TrySave();
+        }
+    }
+
+    // The silo that publishes the run may be another one, or may have loaded the experiment again since.
+    private void ReportNotes(IReadOnlyList<string> notes)
+    {
+        lock (_lock)
+        {
+            if (notes.Count <= (_report!.WorkerNotes?.Count ?? 0))
+                return;
+            _report = _report with { WorkerNotes = notes };
+            _isOutdated = true;
+            TrySave();
+        }
+    }
+
+    private void TrySave()
+    {
+        try
+        {
+            Save();
+        }
+        catch (Exception e) when (e is OperationCanceledException || StorageException.IsUnavailable(e))
+        {
+            // The call has succeeded, and the next report tries again.
         }
     }
 
     private void Save()
     {
+        if (MatchesSubmission && _report is { PythonSignature: null, WorkerNotes: null })
+            return;
+
         // A stopped experiment is also loaded to fetch its files, which must not change what is known about its rounds.
         if (_report is null || !_isOutdated || !store.ReadStatusOrDeleted(id).IsActive)
             return;

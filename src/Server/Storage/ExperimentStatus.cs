@@ -17,6 +17,11 @@ public sealed record ExperimentStatus(ExperimentPhase Phase, string Message, str
     [JsonIgnore]
     internal bool IsNewer { get; init; }
 
+    /// <summary>Where the experiment has diverged, or null. Earlier versions ignore it, and do not write it.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal DivergencePlace? Divergence { get; init; }
+
     /// <summary>The phase as users see it, in lower case.</summary>
     [JsonIgnore]
     public string State => $"{Phase}".ToLowerInvariant();
@@ -24,6 +29,9 @@ public sealed record ExperimentStatus(ExperimentPhase Phase, string Message, str
     /// <summary>Whether rounds are to be run.</summary>
     public bool IsActive => Phase is ExperimentPhase.Queued or ExperimentPhase.Running && !IsNewer;
 }
+
+/// <summary>The properties of the <see cref="DivergedException"/> that has ended an experiment.</summary>
+internal sealed record DivergencePlace(int Round, int? Client, int? Step);
 
 /// <summary>The phases of an experiment.</summary>
 public enum ExperimentPhase

@@ -14,6 +14,11 @@ internal sealed class OtherProgramException(string message) : StarlingException(
             + $"the matching plug-in: `starling serve {submission.ProgramName ?? served?.Name ?? "FILE"}`.");
     }
 
+    /// <summary>Returns the error for a silo that was not started from the C# program that defines a component.</summary>
+    public static OtherProgramException ForMissingAssemblies(IEnumerable<string> assemblies) => new(
+        $"The experiment needs a component of {string.Join(" or ", assemblies.Order(StringComparer.Ordinal))} that this server lacks; "
+        + "restart the server from the program that submitted it.");
+
     /// <summary>Names a server's plug-in, for the end of "this server has …".</summary>
     public static string Describe(ProgramSource? served) => served is null ? "none" : $"{served.Name} with SHA-256 {served.CodeHash}";
 }

@@ -15,6 +15,14 @@ internal sealed record SiloReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? DifferingAssemblies { get; init; }
 
+    /// <summary>Whether its module's trial had another result than the submission's. Earlier versions ignore it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOtherModule { get; init; }
+
+    /// <summary>The notes of its Python workers during the rounds, or null. Earlier versions ignore them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? WorkerNotes { get; init; }
+
     /// <summary>Reads the reports of an experiment. No result depends on them, so one that cannot be read is left out.</summary>
     public static SiloReport[] ReadAll(IRecordStore records, string id) =>
         [.. records.Rounds(id, Table.OtherKernels, Owner).Select(number => Read(records, CreateKey(id, number))).OfType<SiloReport>()];

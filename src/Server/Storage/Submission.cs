@@ -44,6 +44,10 @@ internal sealed partial record Submission(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Assemblies { get; init; }
 
+    /// <summary>What its TorchSharp module should compute in its trial, or null. Earlier versions ignore it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TrialHash? Trial { get; init; }
+
     /// <summary>The version of the behaviour of that plug-in's Python workers. Null for version 2, and without such workers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WorkerVersion { get; init; }

@@ -162,6 +162,9 @@ public sealed record ModelKind(
     /// <summary>Whether the model supplies its own initial parameters (<c>model.init: stored</c>). The default is false.</summary>
     public bool HasOwnStart { get; init; }
 
+    /// <summary>Whether it is a TorchSharp module, whose trial gives a <see cref="TrialHash"/>.</summary>
+    internal bool HasTrial { get; init; }
+
     /// <summary>Whether it can be trained on <c>source: text</c>. The default is false.</summary>
     internal bool ReadsText { get; init; }
 

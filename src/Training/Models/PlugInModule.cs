@@ -36,6 +36,9 @@ internal sealed record PlugInModule(
     /// <summary>The names of the parameters that got no gradient in a trial step.</summary>
     public IReadOnlyList<string> Unused { get; init; } = [];
 
+    /// <summary>What a TorchSharp module computed in its trial. Null if a second instance did not repeat it.</summary>
+    public TrialHash? Trial { get; init; }
+
     /// <summary>Whether the correction <c>module-construction</c> changes how it is trained.</summary>
     public bool NeedsConstructionFix { get; init; }
 

@@ -11,7 +11,8 @@ internal sealed class ModuleCheck(string subject)
         a.detach().cpu().contiguous().bytes.SequenceEqual(b.detach().cpu().contiguous().bytes);
 
     /// <exception cref="InputException">The parameters cannot become separate parts of a float32 vector.</exception>
-    public void CheckParameters(nn.Module module, string remedyIfNone, string remedyForType)
+    public void CheckParameters(
+        nn.Module module, string remedyIfNone, string remedyForType, string remedyIfShared = "give each layer its own parameters")
     {
         var parameters = module.named_parameters().ToArray();
         if (parameters.Length == 0)
@@ -23,7 +24,7 @@ internal sealed class ModuleCheck(string subject)
                 throw Reject($"the elements of '{name}' are {parameter.dtype}", remedyForType);
             var place = parameter.storage<float>().data_ptr();
             if (!places.TryAdd(place, name))
-                throw Reject($"'{name}' and '{places[place]}' are the same parameter", "give each layer its own parameters");
+                throw Reject($"'{name}' and '{places[place]}' are the same parameter", remedyIfShared);
         }
     }
 

@@ -25,7 +25,15 @@ internal static class ModuleArchitecture
             CheckInstances(definition.Check, module, second);
             using (module)
             using (second)
-                return Describe(definition, module, new ModuleTrial(definition, second).Run());
+            {
+                var traits = new ModuleTrial(definition, second).Run();
+                var model = Describe(definition, module, traits);
+
+                // A result that another instance does not repeat would make every run look outdated.
+                if (new ModuleTrial(definition, module).ComputeHash() != traits.Hash)
+                    return model;
+                return model with { Module = model.Module! with { Trial = new(TrialConditions.ComputeHash(definition), traits.Hash) } };
+            }
         }
         catch (StarlingException e) when (e is not InputException)
         {
@@ -38,7 +46,11 @@ internal static class ModuleArchitecture
         const string Remedy = "create all layers and tensors inside the factory, because each thread needs its own";
         if (first.modules().Append(first).Intersect(second.modules().Append(second)).Any())
             throw check.Reject("the factory returned the same module or layer twice", Remedy);
-        check.CheckParameters(first, "call RegisterComponents() at the end of its constructor", "use float32");
+
+        // The getter of TorchSharp's Embedding returns a new handle each time, which hides the tie.
+        check.CheckParameters(
+            first, "call RegisterComponents() at the end of its constructor", "use float32",
+            "to tie them, swap the two sides of the assignment, as in embedding.weight = head.weight");
         using var scope = NewDisposeScope();
         var others = second.state_dict();
         foreach (var (name, value) in first.state_dict())
@@ -74,6 +86,10 @@ internal static class ModuleArchitecture
         var parameters = module.named_parameters().Select(pair => (pair.name, (Tensor)pair.parameter));
         var (layout, initial) = ModuleLayout.Describe(parameters.Concat(changing));
         SafeTensor[] constants = [.. buffers[false].Select(pair => StateDict.Export(pair.name, pair.buffer))];
+
+        // Each name of a constant gets its own entry, because only tensors of the flat vector can be tied.
+        var ties = StateDict.ListTied(module).ToLookup(tie => Array.Find(constants, constant => constant.Name == tie.Original));
+        var aliases = ties.Where(tied => tied.Key is not null).SelectMany(tied => tied.Select(tie => tied.Key! with { Name = tie.Name }));
         var model = task.ByTorch(layout, initial, device => new ModuleReplica(definition, traits, device).CreateModel());
 
         // The inputs of a task include its targets, and its outputs are losses.
@@ -86,7 +102,7 @@ internal static class ModuleArchitecture
             Frozen = ModuleLayout.ListFrozen(module),
             Findings = traits.Findings,
             BufferLoader = new(ExportBuffers(module), given => Create(definition with { InitialBuffers = given })),
-            Module = new(definition.Options, StateDict.ListTied(module), constants, ReadParameters: _ => null)
+            Module = new(definition.Options, [.. ties[null]], [.. constants, .. aliases], ReadParameters: _ => null)
             {
                 HasOwnLoss = definition.Loss is not null,
                 Unused = traits.Unused,

@@ -58,12 +58,8 @@ internal sealed record ModuleDefinition(
     {
         // Evaluation needs gradients too, because of the LSTM fault that TorchNetwork.Evaluate describes.
         using var gradients = enable_grad(true);
-        if (TaskLoss is { } task)
-        {
-            var losses = RunUserCode("the loss", () => task.Compute(module, task.Fields.Unpack(rows)));
-            CheckLosses(losses, rows.shape[0]);
-            return losses.to_type(float32).unsqueeze(1);
-        }
+        if (TaskLoss is not null)
+            return AveragePerSample(CallTaskLoss(module, rows)).to_type(float32).unsqueeze(1);
 
         var inputs = ModuleInputs.Shape(rows, Task.Input);
 
@@ -74,11 +70,30 @@ internal sealed record ModuleDefinition(
     }
 
     /// <summary>Returns the custom loss of each sample, shape (n).</summary>
-    public Tensor ComputeLosses(Tensor outputs, Tensor labels)
+    public Tensor ComputeLosses(Tensor outputs, Tensor labels) => AveragePerSample(CallLoss(outputs, labels));
+
+    /// <summary>Returns the result of the custom loss, shape (n, …).</summary>
+    public Tensor CallLoss(Tensor outputs, Tensor labels)
     {
         var losses = RunUserCode("the loss", () => Loss!(outputs.clone(), labels.clone()));
         CheckLosses(losses, labels.shape[0]);
         return losses;
+    }
+
+    /// <summary>Returns the result of a task's loss, shape (n, …).</summary>
+    public Tensor CallTaskLoss(nn.Module module, Tensor rows)
+    {
+        var losses = RunUserCode("the loss", () => TaskLoss!.Compute(module, TaskLoss.Fields.Unpack(rows)));
+        CheckLosses(losses, rows.shape[0]);
+        return losses;
+    }
+
+    private Tensor AveragePerSample(Tensor losses)
+    {
+        if (losses.ndim == 1)
+            return losses;
+        long[] further = [.. Enumerable.Range(1, (int)losses.ndim - 1).Select(dimension => (long)dimension)];
+        return RunUserCode("the loss", () => losses.mean(further));
     }
 
     // TorchSharp has no exception type for this.
@@ -87,11 +102,15 @@ internal sealed record ModuleDefinition(
 
     private void CheckLosses(Tensor losses, long count)
     {
-        if (losses.shape is [var length] && length == count)
+        var shape = losses.shape;
+        if (shape is [var length, ..] && length == count && !shape.Contains(0))
             return;
-        throw Check.Reject(
-            $"the loss of {count} samples has shape ({string.Join(", ", losses.shape)})",
-            $"return one value per sample, shape ({count}), for example with reduction: Reduction.None");
+
+        // A single number may be a sum or a mean.
+        var remedy = losses.numel() <= 1
+            ? $"return one value per sample, shape ({count}), for example with reduction: Reduction.None"
+            : $"the first dimension must be the samples, so reshape or transpose it to ({count}, …)";
+        throw Check.Reject($"the loss of {count} samples has shape ({string.Join(", ", shape)})", remedy);
     }
 
     private T RunUserCode<T>(string step, Func<T> code)

@@ -14,12 +14,17 @@ internal sealed record ModuleTraits(bool IsRandomInTraining, bool IsRandomInEval
 
     /// <inheritdoc cref="Architecture.Findings"/>
     public required IReadOnlyList<string> Findings { get; init; }
+
+    /// <summary>The hash of its outputs, losses, gradients and buffers.</summary>
+    public required string Hash { get; init; }
 }
 
 /// <summary>Evaluates and trains a module on a few samples, on the CPU.</summary>
 /// <param name="module">An instance that the trial may change.</param>
 internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module module)
 {
+    private const int FewSamples = 3;
+
     private readonly List<string> _findings = [];
 
     /// <summary>Runs all passes.</summary>
@@ -28,36 +33,79 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module module)
     {
         using var scope = NewDisposeScope();
         using var gradients = enable_grad(true);
-        var buffers = module.named_buffers().Select(pair => StateDict.Export(pair.name, pair.buffer)).ToArray();
-        CheckRegistration();
-        var evaluation = RunPass(buffers, isTraining: false);
-        var training = RunPass(buffers, isTraining: true);
-        var hasRandomLoss = Differentiate(training.Outputs);
+        var buffers = ExportBuffers();
+        var (evaluation, training, hasRandomLoss, hash) = RunFirstPasses(buffers);
         var hasBatchNorm = module.modules().Append(module).Any(layer => layer is BatchNorm { training: true });
         var traits = new ModuleTraits(training.IsRandom, evaluation.IsRandom, hasRandomLoss, hasBatchNorm)
         {
             ChangingBuffers = FindChanging(buffers),
             Unused = [.. module.named_parameters().Where(pair => pair.parameter.grad is null).Select(pair => pair.name)],
             Findings = _findings,
+            Hash = hash,
         };
+        CheckLossShape(buffers);
         CheckRepetition(buffers, training.Outputs, evaluation);
         CheckLogits(buffers, evaluation.Outputs);
         return traits;
     }
 
-    private (Tensor Outputs, bool IsRandom) RunPass(SafeTensor[] buffers, bool isTraining, int samples = ModuleInputs.TrialSamples)
+    /// <summary>Runs only the passes that <see cref="ModuleTraits.Hash"/> covers, and returns that hash.</summary>
+    public string ComputeHash()
     {
+        using var scope = NewDisposeScope();
+        using var gradients = enable_grad(true);
+        return RunFirstPasses(ExportBuffers()).Hash;
+    }
+
+    private SafeTensor[] ExportBuffers() => [.. module.named_buffers().Select(pair => StateDict.Export(pair.name, pair.buffer))];
+
+    private (Pass Evaluation, Pass Training, bool HasRandomLoss, string Hash) RunFirstPasses(SafeTensor[] buffers)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+
+        // The passes unfreeze all parameters.
+        hash.AppendData([.. module.parameters().Select(parameter => Convert.ToByte(parameter.requires_grad))]);
+        CheckRegistration();
+        var evaluation = RunPass(buffers, isTraining: false);
+        var training = RunPass(buffers, isTraining: true);
+        var losses = Differentiate(training.Outputs);
+
+        // The buffers reveal settings such as the momentum of BatchNorm.
+        var gradients = module.parameters().Select(parameter => parameter.grad).OfType<Tensor>();
+        foreach (var result in (Tensor[])[evaluation.Outputs, training.Outputs, losses.Outputs, .. gradients, .. module.buffers()])
+        {
+            using var scope = NewDisposeScope();
+            var dense = result.is_sparse ? result.to_dense() : result;
+            hash.AppendData(dense.detach().contiguous().bytes);
+        }
+
+        return (evaluation, training, losses.IsRandom, Convert.ToHexStringLower(hash.GetHashAndReset()));
+    }
+
+    /// <param name="compute">Computes the pass from the module and the rows. The default returns the module's outputs.</param>
+    private Pass RunPass(
+        SafeTensor[] buffers, bool isTraining, int samples = ModuleInputs.TrialSamples, Func<nn.Module, Tensor, Tensor>? compute = null)
+    {
+        compute ??= definition.ComputeOutputs;
         module.train(isTraining);
         var rows = definition.CreateTrialRows().narrow(0, -samples, samples);
+        return RunGuarded(() =>
+        {
+            StateDict.Load(module, buffers);
+            return compute(module, rows);
+        });
+    }
+
+    private static Pass RunGuarded(Func<Tensor> step)
+    {
         var isRandom = false;
         var outputs = GuardedPass.Run(() =>
         {
-            StateDict.Load(module, buffers);
-            var trial = TorchGenerator.RunTrial(() => definition.ComputeOutputs(module, rows));
+            var trial = TorchGenerator.RunTrial(step);
             isRandom = trial.IsRandom;
             return trial.Result;
         });
-        return (outputs, isRandom);
+        return new(outputs, isRandom);
     }
 
     private void CheckRegistration()
@@ -75,24 +123,55 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module module)
             parameter.requires_grad = true;
     }
 
-    // Returns whether the loss draws random numbers.
-    private bool Differentiate(Tensor outputs)
+    // Returns the losses. Without a custom loss, the outputs stand for them.
+    private Pass Differentiate(Tensor outputs)
     {
-        var labels = zeros(outputs.shape[0], definition.Task.Loss == LossKind.HalfSquaredError ? float32 : int64);
-        var (losses, isRandom) = definition.Loss is null
-            ? (outputs, false)
-            : TorchGenerator.RunTrial(() => definition.ComputeLosses(outputs, labels));
+        var losses = definition.Loss is null
+            ? new(outputs, IsRandom: false)
+            : RunGuarded(() => definition.ComputeLosses(outputs, CreateLabels(outputs.shape[0])));
         try
         {
-            losses.sum().backward();
+            losses.Outputs.sum().backward();
         }
         catch (ExternalException e)
         {
             throw TorchFailure.Wrap($"the backward pass of {definition.Name}", e);
         }
 
-        return isRandom;
+        return losses;
     }
+
+    // They differ, because a setting such as a class weight affects only the samples of its class.
+    private Tensor CreateLabels(long count)
+    {
+        var classes = definition.Task.Input.Classes > 0 ? definition.Task.Input.Classes : 2;
+        var labels = tensor(Enumerable.Range(0, (int)count).Select(sample => (long)(sample % classes)).ToArray());
+        return definition.Task.Loss == LossKind.HalfSquaredError ? labels.to_type(float32) : labels;
+    }
+
+    // Outputs of shape (n, 1) minus targets of shape (n) have the shape (n, n), whose mean would train towards the mean target.
+    private void CheckLossShape(SafeTensor[] buffers)
+    {
+        if (definition.Loss is null)
+            return;
+        foreach (var isTraining in (bool[])[true, false])
+        {
+            var many = RunPass(buffers, isTraining, compute: ComputeRawLosses).Outputs.shape;
+            if (many.Length == 1)
+                continue;
+            var few = RunPass(buffers, isTraining, FewSamples, ComputeRawLosses).Outputs.shape;
+            if (many.Skip(1).SequenceEqual(few.Skip(1)))
+                continue;
+            throw definition.Check.Reject(
+                $"the loss of {many[0]} samples has shape ({string.Join(", ", many)}), and that of {few[0]} has "
+                + $"({string.Join(", ", few)}), so broadcasting has probably paired each sample with all others",
+                "give the outputs and the targets the same shape, for example with squeeze(1)");
+        }
+    }
+
+    private Tensor ComputeRawLosses(nn.Module instance, Tensor rows) => definition.TaskLoss is null
+        ? definition.CallLoss(definition.ComputeOutputs(instance, rows), CreateLabels(rows.shape[0]))
+        : definition.CallTaskLoss(instance, rows);
 
     private HashSet<string> FindChanging(SafeTensor[] before)
     {
@@ -105,7 +184,7 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module module)
         bool HasChanged(SafeTensor buffer) => !now[buffer.Name].detach().contiguous().bytes.SequenceEqual(buffer.Raw!.Bytes.Value);
     }
 
-    private void CheckRepetition(SafeTensor[] buffers, Tensor training, (Tensor Outputs, bool IsRandom) evaluation)
+    private void CheckRepetition(SafeTensor[] buffers, Tensor training, Pass evaluation)
     {
         if (!ModuleCheck.AreSame(training, RunPass(buffers, isTraining: true).Outputs)
             || !ModuleCheck.AreSame(evaluation.Outputs, RunPass(buffers, isTraining: false).Outputs))
@@ -129,9 +208,8 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module module)
     // These are the last samples, because a recurrent layer that runs along the batch does not affect the first ones.
     private bool MixesSamples(SafeTensor[] buffers, Tensor outputs)
     {
-        const int Samples = 3;
-        var alone = RunPass(buffers, isTraining: false, Samples).Outputs;
-        return !alone.allclose(outputs.narrow(0, -Samples, Samples), rtol: 1e-3, atol: 1e-4, equal_nan: true);
+        var alone = RunPass(buffers, isTraining: false, FewSamples).Outputs;
+        return !alone.allclose(outputs.narrow(0, -FewSamples, FewSamples), rtol: 1e-3, atol: 1e-4, equal_nan: true);
     }
 
     // Logits may lie between 0 and 1 by chance, but not for much larger parameters of both signs too.
@@ -154,4 +232,6 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module module)
     private static float[] ReadValues(Tensor values) => values.detach().to_type(float32).data<float>().ToArray();
 
     private void AddFinding(string text) => _findings.Add($"model: {definition.Name} {text}");
+
+    private readonly record struct Pass(Tensor Outputs, bool IsRandom);
 }

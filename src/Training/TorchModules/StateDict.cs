@@ -40,7 +40,10 @@ internal static class StateDict
     public static string? FindMismatch(nn.Module module, IReadOnlyList<SafeTensor> tensors)
     {
         var targets = module.state_dict();
-        if (targets.Keys.Except(tensors.Select(stored => stored.Name)).FirstOrDefault() is { } missing)
+
+        // One name of a shared tensor is enough. Earlier versions saved no more for a constant buffer.
+        var given = tensors.Select(stored => targets.GetValueOrDefault(stored.Name)?.Handle).ToHashSet();
+        if (targets.Keys.FirstOrDefault(name => !given.Contains(targets[name].Handle)) is { } missing)
             return $"the file has no '{missing}'";
         foreach (var (name, shape, _) in tensors)
         {
@@ -53,12 +56,19 @@ internal static class StateDict
         return null;
     }
 
-    /// <summary>Lists the further names of tensors that several layers share, each with the first name.</summary>
-    public static (string Name, string Original)[] ListTied(nn.Module module) =>
-    [
-        .. from entry in module.state_dict()
-           group entry.Key by entry.Value.Handle into names
-           from name in names.Skip(1)
-           select (name, names.First()),
-    ];
+    /// <summary>Lists the further names of tensors that several layers share, each with the name that the layout uses.</summary>
+    public static (string Name, string Original)[] ListTied(nn.Module module)
+    {
+        var listed = module.named_parameters().Select(pair => pair.name).ToHashSet();
+        listed.UnionWith(module.named_buffers().Select(pair => pair.name));
+        return
+        [
+            .. from entry in module.state_dict()
+               group entry.Key by entry.Value.Handle into names
+               let original = names.FirstOrDefault(listed.Contains, names.First())
+               from name in names
+               where name != original
+               select (name, original),
+        ];
+    }
 }

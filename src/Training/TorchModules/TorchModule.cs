@@ -18,8 +18,8 @@ public static class TorchModule
     /// predicted targets of shape (n, <see cref="ModelTask.Outputs"/>). Parameters without <c>requires_grad</c> are frozen.
     /// </param>
     /// <param name="loss">
-    /// Returns the loss of each sample, shape (n), from the outputs and the labels. Labels have shape (n), and are int64, or float32 for
-    /// regression. The default, null, uses <c>model.loss</c>.
+    /// Returns the loss of each sample, shape (n), from the outputs and the labels. Further dimensions are averaged. Labels have shape (n),
+    /// and are int64, or float32 for regression. The default, null, uses <c>model.loss</c>.
     /// </param>
     public static ModelKind CreateKind(
         string name, Func<OptionValues, ModelTask, nn.Module<Tensor, Tensor>> create, Func<Tensor, Tensor, Tensor>? loss = null)
@@ -29,6 +29,7 @@ public static class TorchModule
         return new(name, "A TorchSharp module.", [], (options, task) => ModuleArchitecture.Create(new(name, create, loss, options, task)))
         {
             HasOwnStart = true,
+            HasTrial = true,
             HasBuffers = true,
             WrappedCode = loss is null ? [create] : [create, loss],
         };

@@ -4,7 +4,7 @@ namespace Starling.Training.TorchModules;
 
 /// <summary>The loss of a task, which takes the place of a module's forward pass.</summary>
 /// <param name="TrialRows">Real rows, because invented ones need not be valid samples.</param>
-/// <param name="Compute">The user's function, which returns one loss per sample.</param>
+/// <param name="Compute">The user's function, which returns the losses, shape (n, …).</param>
 internal sealed record TaskLoss(SampleFields Fields, float[] TrialRows, Func<nn.Module, Dictionary<string, Tensor>, Tensor> Compute);
 
 /// <summary>A TorchSharp module with its own dataset and loss. To the engine, it is a model whose one output is a sample's loss.</summary>
@@ -31,6 +31,7 @@ internal static class TorchTask
         {
             HasTorchDataset = true,
             HasOwnStart = true,
+            HasTrial = true,
             HasOwnLoss = true,
             HasBuffers = true,
             ReadsText = true,

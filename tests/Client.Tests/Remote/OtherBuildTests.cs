@@ -93,6 +93,25 @@ public sealed class OtherBuildTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task AServerWithoutTheCode_ComparesASiteWithTheSubmitter()
+    {
+        await _served.RestartAsync(Catalogue.BuiltIn);
+        var samples = Dataset.OfFloats([0, 1, 1, 0], features: 2, [0, 1], classes: 2);
+        foreach (var catalogue in (Catalogue[])[_edited, _before])
+        {
+            List<string> notes = [];
+            var id = (await RunAsync(_before, "submit", File, "--set", "data={ source: external, features: 2, classes: 2, external_clients: 1 }")).Out.Trim();
+
+            await new Joiner(new(Server, id, 0, samples, _served.In("state")) { Catalogue = catalogue, Report = notes.Add }).Run(CancellationToken.None);
+
+            var run = new Run((await RunAsync(_before, "fetch", id, "--out", _served.In("fetched"))).Out.Trim());
+            var isEdited = ReferenceEquals(catalogue, _edited);
+            Assert.Equal(isEdited, notes.Exists(note => note.Contains("Its build of project.dll differs")));
+            Assert.Equal(isEdited, run.Observations.Any(text => text.Contains("joined with other code")));
+        }
+    }
+
     // Each call makes another assembly of the same name.
     private static Catalogue CreateBuild(float weight)
     {

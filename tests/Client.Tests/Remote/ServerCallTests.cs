@@ -83,6 +83,18 @@ public sealed class ServerCallTests : IAsyncLifetime
         Assert.Equal(Api.State.Cancelled, Assert.Single(await server.List(newest: 0, CancellationToken.None).ToArrayAsync()).State);
     }
 
+    [Fact]
+    public async Task ADivergence_GivesTheExceptionOfALocalRun()
+    {
+        var experiment = Parse(TestTask.CreateCatalogue(), "local.learning_rate=1e30", "data.clients=1");
+
+        var served = await Assert.ThrowsAsync<DivergedException>(() => experiment.RunAsync(Server));
+
+        var local = Assert.Throws<DivergedException>(() => experiment.Run());
+        Assert.NotNull(local.Client);
+        Assert.Equal((local.Message, local.Round, local.Client, local.Step), (served.Message, served.Round, served.Client, served.Step));
+    }
+
     private async Task<Run> RunOnDevicesAsync(Catalogue catalogue, string name, string[] sets, string? label = "speaker")
     {
         name = $"bed-{name.Replace('_', '-')}";

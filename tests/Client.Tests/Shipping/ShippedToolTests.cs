@@ -103,6 +103,10 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
         foreach (var block in components.Append(CodeBlock.OfLibrary.Last()))
             _folder.Write($"Line{block.Line}.cs", Regex.Replace(block.Code, "namespace .*", ""));
 
+        var remedy = Regex.Match(File.ReadAllText(SourceTree.Path("docs/troubleshooting.md")), "put `(.*;)` at its start");
+        Assert.True(remedy.Success);
+        _folder.Write("Remedy.cs", $"internal static class Remedy {{ public static void Apply() {{ {remedy.Groups[1].Value} }} }}");
+
         var first = Array.FindIndex(blocks, block => block.Code.Contains("cp -r examples/torchsharp", StringComparison.Ordinal));
         var output = packages.RunInCheckout(blocks[first].Code.Replace("dotnet run", $"cp '{_folder.Path}'/*.cs .\ndotnet run"));
 

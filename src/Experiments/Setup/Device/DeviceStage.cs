@@ -11,6 +11,10 @@ internal sealed record DeviceStage(Experiment Experiment, ComputeTarget Target, 
         var note = DeviceNote.Create(experiment, target, GpuChoice.HasDriver);
         var threads = experiment.Parallelism ?? DeviceSetup.ThreadsOf(experiment, target);
         var placed = experiment with { Device = target.Device, Parallelism = threads };
+
+        // The workers of a built-in model have findings too.
+        if (target.UsesWorkers)
+            placed = placed with { PlugInRun = new() };
         return new(PlugInChecks.StartRun(placed), target, note is null ? [] : [note]);
     }
 }

@@ -94,6 +94,17 @@ internal static class GpuRoutes
         }
     }
 
+    /// <summary>Before a local run is loaded, ends the workers of its GPUs if an allocation has failed in one of them.</summary>
+    /// <remarks>In one process, a worker serves one run at a time, so no other run has vectors on it.</remarks>
+    public static void ReplaceAffectedWorkers(Experiment experiment)
+    {
+        foreach (var workers in (IPlugInWorkers?[])[experiment.Catalogue.GraphWorkers, experiment.Catalogue.Program?.Workers])
+        {
+            if (workers is { HasFailedGpuAllocation: true } && DeviceSetup.UsesGpu(experiment))
+                workers.TryReleaseGpus();
+        }
+    }
+
     /// <summary>Says why libtorch cannot replace the workers. Null without a driver, because no build would help.</summary>
     public static string? AdviseOnLibtorch(string fault) =>
         GpuChoice.HasDriver ? $"the engine's own libtorch cannot use it either: {fault}." : null;

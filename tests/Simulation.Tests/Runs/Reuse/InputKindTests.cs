@@ -45,8 +45,10 @@ public sealed class InputKindTests : IDisposable
 
     private readonly TempFolder _folder = new();
 
-    // The frozen tensors are a key of the file, so they have a test of their own. AssemblyInputTests has the assemblies.
-    public static TheoryData<string> Kinds => [.. Enum.GetNames<InputKind>().Except([nameof(InputKind.FrozenTensors), nameof(InputKind.Assembly)])];
+    // The frozen tensors are a key of the file, so they have a test of their own. AssemblyInputTests has the assemblies, and
+    // ModuleSettingsTests the trial.
+    public static TheoryData<string> Kinds =>
+        [.. Enum.GetNames<InputKind>().Except([nameof(InputKind.FrozenTensors), nameof(InputKind.Assembly), nameof(InputKind.Trial)])];
 
     public void Dispose() => _folder.Dispose();
 
