@@ -8,7 +8,8 @@ internal static class KeyNotes
     public static IEnumerable<string> Collect(RunSetup setup)
     {
         var experiment = setup.Experiment;
-        foreach (var note in PlugInNotes.Notes(setup).Concat(DesignNotes.Collect(setup)).Concat(OrderNotes.Collect(setup)))
+        string[] misleading = [.. DesignNotes.Collect(setup), .. GradientNormNotes.Collect(setup), .. OrderNotes.Collect(setup)];
+        foreach (var note in PlugInNotes.Notes(setup).Concat(misleading))
             yield return note;
         if (experiment.HasExternalClients && experiment.Federation.MinClients is var replies
             && RoundSizes.MostUpdates(setup) is var most && replies > most)

@@ -11,6 +11,7 @@ internal static class SetupFindings
         .. setup.Data.Findings,
         .. RunFinding.CreateAll(Severities.Misleading, "design", DesignNotes.Collect(setup)),
         .. RunFinding.CreateAll(Severities.Misleading, Topics.UnusedModel, KeyNotes.DescribeEvaluatedModel(setup)),
+        .. RunFinding.CreateAll(Severities.Misleading, GradientNormNotes.Topic, GradientNormNotes.Collect(setup)),
         .. RunFinding.CreateAll(Severities.Misleading, Topics.PlugIn, setup.Architecture.Findings),
         .. RunFinding.CreateAll(Severities.Warning, OrderNotes.Topic, OrderNotes.Collect(setup)),
         .. RunFinding.CreateAll(Severities.Warning, Topics.Overrides, setup.Experiment.OverrideEffects.Notes),

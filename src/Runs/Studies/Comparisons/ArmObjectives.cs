@@ -1,15 +1,10 @@
+using Starling.Experiments.Setup.Algorithm;
+
 namespace Starling.Runs.Studies.Comparisons;
 
 /// <summary>Finds arms that minimise different objectives, because they weight clients of unequal size differently.</summary>
 internal static class ArmObjectives
 {
-    // An even split leaves a remainder, which hardly changes the objective.
-    private const double SizeTolerance = 0.05;
-
-    // With one update per aggregation, its number of samples cancels out.
-    private static readonly (string Key, string Value)[] _singleUpdates =
-        [("schedule.kind", "asynchronous"), ("schedule.size", "1"), ("participation.kind", "walk"), ("participation.count", "1")];
-
     /// <summary>Returns the difference between the objectives of two runs and its remedy, without a full stop, or null.</summary>
     public static string? DescribeDifference(StudyRun run, StudyRun baseline)
     {
@@ -21,9 +16,8 @@ internal static class ArmObjectives
         var remedy = weighted.Keys.ContainsKey("algorithm.weighting")
             ? $"set weighting: uniform for {weighted.Keys["algorithm.name"]}"
             : "use clients of equal size";
-        return $"clients of unequal size count {Describe(own)} in the objective, but {Describe(other)} in the baseline's; {remedy}";
-
-        static string Describe(string objective) => objective == GlobalObjectives.Samples ? "by their samples" : "equally";
+        return $"clients of unequal size count {TrainedObjective.DescribeWeights(own)} in the objective, but "
+            + $"{TrainedObjective.DescribeWeights(other)} in the baseline's; {remedy}";
     }
 
     /// <summary>Returns an obstacle if a measure on the training samples favours the objective of one run, or null.</summary>
@@ -46,8 +40,7 @@ internal static class ArmObjectives
     private static string? FindObjective(StudyRun run)
     {
         var declared = run.Manifest.Objective ?? run.BuiltInAlgorithm?.FindObjective(run.Keys.GetValueOrDefault("algorithm.weighting"));
-        var hasSingleUpdates = _singleUpdates.Any(one => run.Keys.GetValueOrDefault(one.Key) == one.Value);
-        return declared is not null && hasSingleUpdates ? GlobalObjectives.Uniform : declared;
+        return TrainedObjective.Find(declared, run.Keys);
     }
 
     private static bool HasUnequalClients(StudyRun run)
@@ -55,7 +48,7 @@ internal static class ArmObjectives
         double?[] sizes = FindClientTable(run.Folder, run.Manifest) is { } path
             ? [.. File.ReadLines(path).Select(ReadSamples)]
             : [run.Manifest.MinClientSamples, run.Manifest.MaxClientSamples];
-        return sizes.Max() > ((1 + SizeTolerance) * sizes.Min()) + 1;
+        return TrainedObjective.AreUnequal(sizes);
 
         static double? ReadSamples(string line) => line.Split(',', 3) is [_, var samples, ..] ? Setting.NumberOf(samples) : null;
     }
