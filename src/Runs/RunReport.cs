@@ -131,7 +131,8 @@ internal sealed class RunReport(
         if (last?.TestAccuracy is { } accuracy)
         {
             yield return (NumberFormat.Percent(accuracy, 2), $"final test accuracy{whose}");
-            yield return (NumberFormat.Percent(records.Max(r => r.TestAccuracy), 2), $"best test accuracy{whose}");
+            var best = SiteCoverage.SelectComplete(records).Max(r => r.TestAccuracy);
+            yield return (NumberFormat.Percent(best, 2), $"best test accuracy{whose}");
         }
 
         foreach (var measure in Studies.Records.Measure.SelectRequested(last?.Extra?.Keys ?? []).Take(RequestedTiles))

@@ -11,7 +11,7 @@ internal sealed class RunProgress(PlanView plan)
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly List<double> _accuracies = [], _losses = [];
     private readonly ChanceLevel _chance = new(plan.ChanceAccuracy, plan.Rounds, plan.Remedy);
-    private RoundRecord? _evaluated;
+    private RoundRecord? _evaluated, _best;
 
     public PlanView Plan => plan;
 
@@ -25,7 +25,7 @@ internal sealed class RunProgress(PlanView plan)
 
     public double? Accuracy { get; private set; }
 
-    public double? BestAccuracy { get; private set; }
+    public double? BestAccuracy => _best?.TestAccuracy;
 
     /// <summary>The last personal accuracy and mean node accuracy, if they are measured.</summary>
     public IReadOnlyList<ClientAccuracy> ClientAccuracies { get; private set; } = [];
@@ -92,7 +92,8 @@ internal sealed class RunProgress(PlanView plan)
         TrainLoss = round.TrainLoss ?? TrainLoss;
         TestLoss = round.TestLoss ?? TestLoss;
         Accuracy = round.TestAccuracy ?? Accuracy;
-        BestAccuracy = BestAccuracy is { } best && !(round.TestAccuracy > best) ? best : round.TestAccuracy ?? BestAccuracy;
+        if (round.TestAccuracy is not null)
+            _best = SiteCoverage.SelectComplete([_best ?? round, round]).MaxBy(record => record.TestAccuracy);
     }
 
     // No other extra column has this prefix.

@@ -4,7 +4,7 @@ namespace Starling.Reports.Comparison;
 /// <param name="Label">The run's label.</param>
 /// <param name="Rounds">Rounds finished.</param>
 /// <param name="FinalAccuracy">Last test accuracy, 0 to 1.</param>
-/// <param name="BestAccuracy">Highest test accuracy, 0 to 1.</param>
+/// <param name="BestAccuracy">Highest test accuracy, 0 to 1. If external clients measure it, rounds that lack one do not count.</param>
 /// <param name="FinalTrainLoss">Last training loss.</param>
 /// <param name="Bytes">Encoded bytes of all rounds, up and down.</param>
 /// <param name="RoundsToTarget">First evaluated round at which the target was reached.</param>
@@ -40,15 +40,18 @@ public sealed record ComparisonRow(
 
     internal static ComparisonRow FromRun(string label, StudyRun run, Measure measure, double? target)
     {
-        Evaluation[] curve = [.. run.Curve(measure, Budget.Rounds)];
+        Evaluation[] curve = ListComplete(measure);
         var first = target is { } wanted ? Array.FindIndex(curve, point => measure.Reaches(point.Value, wanted)) : -1;
-        var accuracies = Values(Measure.Accuracy);
+        var final = Values(Measure.Accuracy).LastOrDefault();
+        var best = ListComplete(Measure.Accuracy).Max(point => (double?)point.Value);
         return new(
-            label, (int)run.Total(Budget.Rounds)!, accuracies.LastOrDefault(), accuracies.Max(), Values(Measure.TrainLoss).LastOrDefault(),
+            label, (int)run.Total(Budget.Rounds)!, final, best, Values(Measure.TrainLoss).LastOrDefault(),
             (long)run.Total(Budget.Bytes)!, (int?)ToTarget(Budget.Rounds), (long?)ToTarget(Budget.Bytes), ToTarget(Budget.Seconds))
         {
             LastRoundBelow = first < 0 ? null : first == 0 ? 0 : (int)curve[first - 1].Spent,
         };
+
+        Evaluation[] ListComplete(Measure metric) => SiteCoverage.SelectComplete(run, metric, run.Curve(metric, Budget.Rounds));
 
         IEnumerable<double?> Values(Measure metric) => run.Curve(metric, Budget.Rounds).Select(point => (double?)point.Value);
 

@@ -196,9 +196,13 @@ public sealed class RunComparison
     }
 
     // The best whole percentage, or hundredth of a loss, that every run reached.
-    private double? CommonTarget(Measure measure) => measure.IsShare
-        ? Runs.Min(run => run.Records.Max(r => r.TestAccuracy)) is { } accuracy ? Math.Floor((100 * accuracy) + 1e-9) / 100 : null
-        : Runs.Max(run => run.Records.Min(r => r.TestLoss)) is { } loss ? Math.Ceiling(100 * loss) / 100 : null;
+    private double? CommonTarget(Measure measure)
+    {
+        var runs = Runs.Select(run => SiteCoverage.SelectComplete(run.Records));
+        if (measure.IsShare)
+            return runs.Min(rounds => rounds.Max(r => r.TestAccuracy)) is { } accuracy ? Math.Floor((100 * accuracy) + 1e-9) / 100 : null;
+        return runs.Max(rounds => rounds.Min(r => r.TestLoss)) is { } loss ? Math.Ceiling(100 * loss) / 100 : null;
+    }
 
     private ReportedRun[] ListReportedRuns()
     {

@@ -91,10 +91,11 @@ internal static class LearningObservations
     /// <summary>Training loss fell while test loss rose.</summary>
     public static Observation Overfits { get; } = new("overfits", run =>
     {
-        if (Trend.FromRecords(run.Records, r => r.TestLoss) is not { } test || test.Last - test.EarlyLowest < test.Chance
+        var records = ListComparable(run);
+        if (Trend.FromRecords(records, r => r.TestLoss) is not { } test || test.Last - test.EarlyLowest < test.Chance
             || test.Last < (1 + NotableLoss) * test.EarlyLowest)
             return null;
-        var (best, last) = (run.Records.Where(r => r.TestLoss is not null).MinBy(r => r.TestLoss)!, run.Records[^1]);
+        var (best, last) = (records.Where(r => r.TestLoss is not null).MinBy(r => r.TestLoss)!, run.Records[^1]);
 
         // A test loss also rises where a model that still becomes more accurate is surer of its errors.
         return (1 + NotableLoss) * last.TrainLoss < best.TrainLoss && !(last.TestAccuracy > best.TestAccuracy + Notable)
@@ -109,13 +110,12 @@ internal static class LearningObservations
     {
         if (!run.IsComplete || Accuracy(run) is not { } trend || trend.EarlyHighest - trend.Last < Math.Max(Fall, trend.Chance))
             return null;
-        var (best, last) = (run.Records.MaxBy(r => r.TestAccuracy)!, run.Records[^1]);
+        var (best, last) = (ListComparable(run).MaxBy(r => r.TestAccuracy)!, run.Records[^1]);
         var fall = best.TestAccuracy - last.TestAccuracy;
         if (fall < Fall || (run.TestSamples > 0 && fall * run.TestSamples < FallInSamples) || Overfits.In(run) is not null)
             return null;
         return $"Test accuracy peaked in round {best.Round} ({Percent(best.TestAccuracy)}) and then fell to "
-            + $"{Percent(last.TestAccuracy)}. The saved model is from the last round"
-            + (run.CanResume ? $"; rerun with `--set rounds={best.Round}` to get the better one." : ".");
+            + $"{Percent(last.TestAccuracy)}. {DescribeSavedModel(run, best.Round)}";
     });
 
     /// <summary>Accuracy goes up and down from one evaluation to the next.</summary>
@@ -146,7 +146,8 @@ internal static class LearningObservations
         if (Accuracy(run) is { } accuracy && accuracy.Last - accuracy.Before >= Math.Max(Notable, accuracy.Chance))
             return Improved(run, "Test accuracy was still rising", accuracy, share => Percent(share));
         var isTested = run.Records[^1].TestLoss is not null;
-        return Trend.FromRecords(run.Records, r => isTested ? r.TestLoss : r.TrainLoss) is { } loss && loss.First > loss.Last
+        var records = isTested ? ListComparable(run) : run.Records;
+        return Trend.FromRecords(records, r => isTested ? r.TestLoss : r.TrainLoss) is { } loss && loss.First > loss.Last
             && loss.Before - loss.Last >= new[] { Pace * (loss.First - loss.Last), Notable * loss.Last, loss.Chance }.Max()
                 ? Improved(run, $"{(isTested ? "Test" : "Training")} loss was still falling", loss, value => Number(value))
                 : null;
@@ -180,7 +181,23 @@ internal static class LearningObservations
         _ => "A different aggregation rule may withstand the attack.",
     };
 
-    private static Trend? Accuracy(ObservedRun run) => Trend.FromRecords(run.Records, r => r.TestAccuracy);
+    private static Trend? Accuracy(ObservedRun run) => Trend.FromRecords(ListComparable(run), r => r.TestAccuracy);
+
+    // If the last evaluation lacks a site, no round says how the test metrics ended.
+    private static IReadOnlyList<RoundRecord> ListComparable(ObservedRun run)
+    {
+        var complete = SiteCoverage.SelectComplete(run.Records);
+        var last = run.Records.LastOrDefault(r => (r.TestAccuracy ?? r.TestLoss) is not null);
+        return last?.Round > complete.LastOrDefault()?.Round ? [] : complete;
+    }
+
+    private static string DescribeSavedModel(ObservedRun run, int bestRound)
+    {
+        if (run.Experiment.Output.Best is { } column)
+            return $"{RunFolder.BestModelName} has the model of the round with the best {column}.";
+        var remedy = run.CanResume ? $"; rerun with `--set rounds={bestRound}` to get the better one" : "";
+        return $"The saved model is from the last round{remedy}.";
+    }
 
     private static string Improved(ObservedRun run, string what, Trend trend, Func<double, string> text)
     {

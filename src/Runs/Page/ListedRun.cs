@@ -122,7 +122,7 @@ internal sealed record ListedRun(
         var measure = Studies.Records.Measure.All.FirstOrDefault(measure => measure.Judges(keys["data.source"].FirstOrDefault())
             && curves.HasValues(measure.Column));
         var scored = state == "diverged" ? null : measure;
-        double[] measured = scored is null ? [] : [.. curves.ValuesOf(scored.Column).OfType<double>()];
+        var measured = scored is null ? [] : SiteCoverage.SelectComplete(scored, curves.Metrics.Select(one => one.Name), curves.ValuesOf);
         var done = (int)(Last(curves.Round) ?? 0);
         return new(
             id, folder, keys["name"].FirstOrDefault(""), keys["seed"].FirstOrDefault("0"),

@@ -24,6 +24,17 @@ public sealed class SummaryTests
         Assert.DoesNotContain("personal_", text);
     }
 
+    [Fact]
+    public void TheBestAccuracy_IsThatOfTheRoundsWithAllSites()
+    {
+        var progress = new RunProgress(new("run", "fedavg", Clients: 2, Parameters: 2, Rounds: 5, DoneRounds: 0, Notes: []));
+
+        foreach (var (accuracy, sites) in new[] { (0.86, 1), (0.7, 2), (0.735, 2), (0.87, 1), (0.72, 2) })
+            progress.Add(new() { TestAccuracy = accuracy, Extra = new Dictionary<string, double> { ["evaluated_clients"] = sites } });
+
+        Assert.Equal(0.735, progress.BestAccuracy);
+    }
+
     private static string Write(RunEnd end, RoundRecord round)
     {
         using var output = new CapturedText();

@@ -164,7 +164,8 @@ internal sealed class ArmComparison
         new Scoring(Measure, RunResultKind.Quarter, Options.At, Limit(Options.At, Cheapest, run.Seed)).MeasureLateGain(run);
 
     private RunScore? ScoreOf(StudyRun run, RunResultKind kind, Budget budget, Arm whose, Measure? measure = null) =>
-        new Scoring(measure ?? Measure, kind, budget, Limit(budget, whose, run.Seed)).Score(run, _bySeed[run.Seed]);
+        new Scoring(measure ?? Measure, kind, budget, Limit(budget, whose, run.Seed)) { Format = Options.Format }
+            .Score(run, _bySeed[run.Seed]);
 
     // By ascending seed; null if one is missing.
     private double[]? ResultsOf(Arm arm, Budget budget, Arm whose, Measure? measure = null)
@@ -241,9 +242,10 @@ internal sealed class ArmComparison
 
     private IEnumerable<Evaluation> CommonCurve(StudyRun run) => run.ListCommonEvaluations(Measure, _bySeed[run.Seed]);
 
-    private double RoundsToTarget(StudyRun run) => FindTargetRound(CommonCurve(run));
+    private double RoundsToTarget(StudyRun run) => FindTargetRound(run, CommonCurve(run));
 
-    private double FindTargetRound(IEnumerable<Evaluation> curve) => curve
+    private double FindTargetRound(StudyRun run, IEnumerable<Evaluation> curve) => SiteScores
+        .SelectRanked(run, Measure.Metric, curve, Options.Format)
         .Where(point => Target is { } target && Measure.Reaches(point.Value, target))
         .Select(point => (double)point.Round).FirstOrDefault(double.PositiveInfinity);
 
@@ -257,7 +259,7 @@ internal sealed class ArmComparison
         var runs = RunsOf(arm);
         var reached = runs.Select(RoundsToTarget).ToArray();
         var median = Training.Data.ColumnStatistics.ComputeMedian(reached);
-        var reachedAlone = runs.Select(run => FindTargetRound(run.Curve(Measure, Budget.Rounds)));
+        var reachedAlone = runs.Select(run => FindTargetRound(run, run.Curve(Measure, Budget.Rounds)));
         return new(arm.Name, runs.Count, runs.Count(HasDiverged), ResultsOf(arm, Options.At, Cheapest), difference)
         {
             IsBaseline = arm == Arms[0],

@@ -22,6 +22,9 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
     // Rounding can put the sum of the rounds' costs just above the limit.
     private const double Tolerance = 1e-9;
 
+    /// <summary>The study format whose rules apply.</summary>
+    public int Format { get; init; } = StudyFile.NewestFormat;
+
     /// <summary>The result of a run, or null if it has no evaluation in the scored part.</summary>
     /// <param name="run">The run.</param>
     /// <param name="others">The runs that it is compared with. If they have no evaluated round in common, it uses all of its own.</param>
@@ -38,12 +41,16 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
         if (points.Length == 0)
             return null;
 
-        points = Kind == RunResultKind.Last ? points[^1..] : points;
+        var end = points[^1].Spent;
+        if (Kind == RunResultKind.Last)
+            points = points[^1..];
+        else if (Kind == RunResultKind.Best)
+            points = SiteScores.SelectRanked(run, Measure, points, Format);
         var values = Array.ConvertAll(points, point => point.Value);
         RunScore score = Kind switch
         {
             RunResultKind.Quarter => new(run, Measure.Average(values), points.Average(point => point.Spent)),
-            _ => new(run, Measure.Best(values), points[^1].Spent),
+            _ => new(run, Measure.Best(values), end),
         };
         return score with { Rounds = Array.ConvertAll(points, point => point.Round) };
     }
@@ -57,9 +64,9 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
     }
 
     // Runs are meant to reach the target at different points, so all have the same position.
-    private static RunScore? ScoreCost(Goal goal, StudyRun run, IEnumerable<StudyRun> others)
+    private RunScore? ScoreCost(Goal goal, StudyRun run, IEnumerable<StudyRun> others)
     {
-        foreach (var point in run.ListCommonEvaluations(goal.Metric, others))
+        foreach (var point in SiteScores.SelectRanked(run, goal.Metric, run.ListCommonEvaluations(goal.Metric, others), Format))
         {
             if (goal.Metric.Reaches(point.Value, goal.Target) && run.Spent(goal.Cost)[point.Round - 1] is { } cost)
                 return new(run, cost, Position: 0) { Rounds = [point.Round] };

@@ -7,9 +7,28 @@ internal static class SiteScores
     public static Measure PersonalAccuracy { get; } = new($"{SiteColumns.Personal}accuracy", "personal accuracy", IsShare: true);
 
     /// <summary>Whether a measure would come from sites, if the run has any.</summary>
-    public static bool IsFromSites(Measure measure, StudyRun run) => run.Manifest.Hashes.Test is null
-        ? !measure.IsOnTrainingData && measure.Column != "consensus_distance"
-        : measure.Column.StartsWith("site_", StringComparison.Ordinal);
+    public static bool IsFromSites(Measure measure, StudyRun run) =>
+        SiteCoverage.IsFromSites(measure, hasTestSet: run.Manifest.Hashes.Test is not null);
+
+    /// <summary>Returns the evaluations that may be a run's best, or reach a target.</summary>
+    /// <param name="format">The study format whose rules apply.</param>
+    public static Evaluation[] SelectRanked(StudyRun run, Measure measure, IEnumerable<Evaluation> points, int format) =>
+        format > StudyFile.FormatWithoutScoreChecks ? SiteCoverage.SelectComplete(run, measure, points) : [.. points];
+
+    /// <summary>Returns a note if <see cref="SelectRanked"/> leaves out evaluations, or null.</summary>
+    public static string? DescribePassedOver(ArmComparison comparison)
+    {
+        var metric = comparison.Measure.Metric;
+        var counts = comparison.Arms.Select(arm => (arm.Name, Count: comparison.RunsOf(arm).Sum(CountPassedOver)));
+        var clauses = RunInput.JoinLabels(counts.Where(arm => arm.Count > 0).Select(arm => $"{arm.Count} in {arm.Name}"));
+        return clauses == "" ? null : $"Evaluations that lack a site count neither as the best nor as reaching a target: {clauses}.";
+
+        int CountPassedOver(StudyRun run)
+        {
+            Evaluation[] all = [.. run.Curve(metric, Budget.Rounds)];
+            return all.Length - SelectRanked(run, metric, all, comparison.Options.Format).Length;
+        }
+    }
 
     /// <summary>Returns an obstacle unless the same sites evaluated the same samples in the rounds of both scores.</summary>
     public static Obstacle? FindObstacle(Measure measure, RunScore score, RunScore baseline)

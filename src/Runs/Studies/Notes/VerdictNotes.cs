@@ -19,6 +19,7 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
         .. StudyNote.RankAll(NoteRank.Invalid, [.. UndefinedAuc.Describe(comparison.Arms), .. DescribeUnusableRuns()]),
         .. StudyNote.RankAll(NoteRank.Confounded, [.. DescribeObjectives(), .. DescribeConfounders()]),
         .. StudyNote.RankAll(NoteRank.Confounded, [.. DescribeTunedStop(), .. DescribeEarlyTargets()]),
+        .. DescribePassedOverRounds(),
     ];
 
     /// <summary>Compares the rounds to the target, if all arms stop at one accuracy.</summary>
@@ -55,6 +56,13 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
     /// <summary>Whether the user has varied the keys of one section of an arm, and nothing else.</summary>
     public bool VariesOnly(string section, Arm arm) =>
         ListDifferences(arm) is [_, ..] names && names.All(name => Configuration.IsIn(name, section));
+
+    private IEnumerable<StudyNote> DescribePassedOverRounds()
+    {
+        var changesResult = comparison is { Measure.Goal: not null } or { Options.Result: RunResultKind.Best } or { CommonStop: not null };
+        if (SiteScores.DescribePassedOver(comparison) is { } text)
+            yield return new(changesResult ? NoteRank.Warning : NoteRank.Detail, text);
+    }
 
     private IEnumerable<string> DescribeObjectives() =>
         from arm in Compared

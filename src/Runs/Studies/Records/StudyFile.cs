@@ -115,8 +115,7 @@ internal sealed record StudyFile
 
     /// <summary>Whether its stored tables can differ from those that this version makes of the same runs.</summary>
     [JsonIgnore]
-    public bool HasEarlierTables => Format <= (Varied is null ? FormatWithoutTunedColumns : FormatWithoutKindHeadings)
-        || (Format == FormatWithoutScoreChecks && Measure is not null && Records.Measure.Parse(Measure).Metric.IsOfObjective);
+    public bool HasEarlierTables => Format <= (Varied is null ? FormatWithoutTunedColumns : FormatWithoutKindHeadings);
 
     /// <summary>Reads the study of a folder; null where there is none.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>

@@ -121,7 +121,7 @@ internal static class Search
             if (measure is null || run.DivergesIn(measure) || ConstantModels.IsRewarded(measure, format, run))
                 return null;
             var peers = runs.Where(other => !other.IsDiverged && other.Rounds == run.Rounds);
-            return new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds).Score(run, peers)?.Value;
+            return new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds) { Format = format }.Score(run, peers)?.Value;
         }
     }
 

@@ -11,7 +11,7 @@ internal static class EarlierStudyNotes
     /// <param name="stored">Its results by the rules of its format.</param>
     public static IEnumerable<string> Collect(StudyFile study, string folder, IReadOnlyList<ArmResult> stored)
     {
-        if (!study.HasEarlierTables)
+        if (!study.HasOtherTablesToday(folder))
             yield break;
         var today = study.Compare(folder, new()).Results;
         foreach (var (then, now) in stored.Zip(today))
@@ -43,6 +43,8 @@ internal static class EarlierStudyNotes
 
         if (now.Diverged != then.Diverged)
             return $"the loss exploded in {now.Diverged - then.Diverged} of its runs";
+        if (now.RoundsToTarget != then.RoundsToTarget && SiteScores.DescribePassedOver(today) is not null)
+            return "it reached the target in a round that lacks a site";
         if (now.Mean != then.Mean && today.HasEarlyStops)
             return "its seeds were scored in different rounds";
         if (now.Mean != then.Mean && now.Mean is { } mean)

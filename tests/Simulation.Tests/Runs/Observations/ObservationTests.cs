@@ -228,6 +228,22 @@ public sealed class ObservationTests
     public void AFallOfAFewTestSamples_IsNotReported() =>
         Assert.Null(LearningObservations.HasFallen.In(_cases["has_fallen"].Holds with { TestSamples = 40 }));
 
+    [Fact]
+    public void AfterAFall_TheBestModelIsNamed() => Assert.EndsWith(
+        "84.0 %. best.safetensors has the model of the round with the best test_accuracy.",
+        LearningObservations.HasFallen.In(Run(t => _round with { TestAccuracy = 0.9 - (Math.Abs(t - 40) / 2000.0) - (t == 100 ? 0.03 : 0) }, null, "output.best=test_accuracy")));
+
+    [Theory]
+    [InlineData(2, 3, false)]
+    [InlineData(3, 2, false)]
+    [InlineData(3, 3, true)]
+    public void AnotherNumberOfSites_IsNoFall(int early, int late, bool expected)
+    {
+        var run = Run(t => With("evaluated_clients", t <= 30 ? early : late) with { TestAccuracy = t <= 30 ? 0.87 : 0.7 });
+
+        Assert.Equal(expected, LearningObservations.HasFallen.In(run) is not null);
+    }
+
     private static DataInspection InspectTargets(float target)
     {
         var samples = Dataset.OfTargets([0, 1], 1, [target, -target]);
