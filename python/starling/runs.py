@@ -29,6 +29,7 @@ AnyPath = Union[str, "os.PathLike[str]"]
 # The results that a notebook shows in addition to losses, accuracies and test metrics.
 _SHOWN_METRICS = (
     "consensus_distance", "precision_", "recall_", "f1_", "auc", "rmse", "mae", "r2", "perplexity", "epsilon", "gradient_norm", "sharpness",
+    "gradient_dissimilarity",
 )
 
 

@@ -97,7 +97,7 @@ public sealed class PageTopologyTests : IDisposable
         Assert.Equal(await ReadListAsync(plain, Places), clientAt.Select(client => places[client]));
         Assert.Equal(Enumerable.Range(0, 16).Select(client => $"{client}"), await ReadListAsync(browser, "[...document.querySelectorAll('.graph .number')].map(text => text.textContent)"));
 
-        await browser.EvaluateAsync("choose(document, 'node-colours', 'class')");
+        await browser.EvaluateAsync("Object.assign(document.querySelector('[name=node-colours]'), { value: 'class' }).dispatchEvent(new Event('change'))");
         var counts = File.ReadLines(placed.In("clients.csv")).Skip(1).Select(line => line.Split(',')[2..12].Select(int.Parse));
         var classes = counts.Select(row => row.Index().MaxBy(one => one.Item).Index).ToArray();
         var colours = await ReadListAsync(browser, "[...document.querySelectorAll('.graph circle')].map(node => node.getAttribute('fill'))");

@@ -20,6 +20,7 @@ internal static class AlgorithmTraits
             (entry.NeedsRounds, Trait.SynchronousRounds.Imposed),
             (entry.IsAsynchronous, Trait.Clock.Provided),
             (entry.IsAsynchronous, Trait.UndirectedGraph.Imposed),
+            (entry.IsAsynchronous, Trait.Edges.Imposed),
             (entry.AsksForLosses, Trait.LossValues.Needed.WithRemedy("use a gradient-based algorithm")),
             (!entry.TakesOptimizer, Trait.AnyOptimizer.NotSupported),
             (!entry.TakesPrivacy, Trait.PrivateGradients.NotSupported),

@@ -39,7 +39,10 @@ internal static class LabelMixing
         // Placing the labels on the nodes spares a renumbered copy of every sampled graph.
         var deviations = ListDeviations(graph.Nodes, node => countClasses(graph.ClientAt?[node] ?? node));
         var rounds = (graph.Unplaced ?? graph).ListFirstRounds(mixings).Take(affordable);
-        return rounds.Average(steps => Enumerable.Range(0, classes).Sum(c => SumMixed(steps, deviations, c))) / (2 * graph.Nodes);
+        var distance = rounds.Average(steps => Enumerable.Range(0, classes).Sum(c => SumMixed(steps, deviations, c))) / (2 * graph.Nodes);
+
+        // Rounded weights leave this much on a complete graph.
+        return distance < MatrixCheck.Tolerance ? 0 : distance;
     }
 
     private static double[] Normalise(IReadOnlyList<int> counts)

@@ -12,7 +12,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<string?> _baseline = new("--baseline")
     {
-        Description = "The arm that the others are compared with. Default: the first.",
+        Description = "The arm that the others are compared with. In a sweep of one arm, a value of the first key. Default: the first.",
         HelpName = "ARM",
     };
     private readonly Option<string[]> _vary = new("--vary")

@@ -108,14 +108,14 @@ public sealed class SweepCommandTests : IDisposable
             "--measure", "mean_node_accuracy", "--out", _folder["sweep"], "--json");
 
         // A ring of N nodes with weights 1/3 has the gap (2 − 2 cos(2π/N))/3.
-        Assert.Matches(@"clients 4\ntopology +ring +complete\n.*\nspectral gap +0.667 +1.000\n(.*\n)+clients 6\n.*\n.*\nspectral gap +0.333 +1.000\n", Read("table.txt"));
+        Assert.Matches(@"clients 4\ntopology +ring +complete\n.*\nneighbourhood distance .* 0.00\nspectral gap +0.667 +1.000\n(.*\n)+clients 6\n.*\n.*\n.*\nspectral gap +0.333 +1.000\n", Read("table.txt"));
         Assert.Contains("\n  averaged model ", Read("table.txt"));
         Assert.Contains("""
             "setting":{"topology":"complete","data.clients":6}
             """, lines.Trim().Split('\n')[^1]);
         Assert.Contains("Mean accuracy of the nodes' own models: ", await RunAsync(["compare", .. Runs(), "--out", _folder["figures"]]));
         Assert.Matches("dfedavg clients 6 .*\n", await RunAsync("compare", _folder["sweep"], "--vary", "spectral_gap"));
-        Assert.Contains("use one of data.clients, topology, spectral_gap.", (await Captured.RunAsync("compare", _folder["sweep"], "--vary", "rounds")).Error);
+        Assert.Contains("use one of data.clients, topology, spectral_gap, neighbourhood_distance.", (await Captured.RunAsync("compare", _folder["sweep"], "--vary", "rounds")).Error);
     }
 
     [Theory]

@@ -63,6 +63,16 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
     }
 
     [Fact]
+    public async Task APlacementAndResultsPerNode_GiveTheFilesOfOneProcess()
+    {
+        var yaml = Digits.Of("dfedsam", rounds: 7, "evaluation: { per_node: true, metrics: [gradient_dissimilarity] }")
+            .Replace("kind: ring", "kind: grid, placement: mixed", StringComparison.Ordinal);
+
+        Assert.Contains("placement", yaml, StringComparison.Ordinal);
+        await AssertSameFiles(shared.Silo, await shared.Silo.Begin(yaml), yaml);
+    }
+
+    [Fact]
     public async Task NewTopologies_HaveTheFilesOfOneProcess_AcrossARestart()
     {
         var (log, ids) = (new CallLog { Drops = call => call.Result?.At.Round > 5 }, new List<string>());

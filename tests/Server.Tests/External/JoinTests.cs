@@ -47,6 +47,17 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         return GiveTheHashesOfTheSimulator(Digits.Of("fedavg").Replace(plain, setting, StringComparison.Ordinal));
     }
 
+    [Slow]
+    [Theory(Timeout = 120_000)]
+    [InlineData("topology: { kind: star, placement: leaves }")]
+    [InlineData("topology: { kind: isolated }")]
+    public Task ExternalNodesOnAPlacedOrEmptyGraph_GiveTheHashesOfTheSimulator(string topology)
+    {
+        var yaml = Digits.Of("dfedsam", rounds: 3, "evaluation: { per_node: true }");
+        Assert.Contains("topology: { kind: ring }", yaml, StringComparison.Ordinal);
+        return GiveTheHashesOfTheSimulator(yaml.Replace("topology: { kind: ring }", topology, StringComparison.Ordinal));
+    }
+
     private async Task GiveTheHashesOfTheSimulator(string yaml)
     {
         var expected = Digits.InProcess(yaml);

@@ -13,7 +13,7 @@ namespace Starling.Experiments.Compatibility.Submissions;
 internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, bool hasGpuWorkers = false)
 {
     /// <summary>The newest version that this build reads. Raise it, and add a row, if an earlier silo could misread a feature.</summary>
-    public const int Newest = 30;
+    public const int Newest = 31;
 
     /// <summary>The first version that has <see cref="Rule.Float32Metrics"/>.</summary>
     public const int Float32Metrics = 23;
@@ -93,6 +93,8 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
         (29, NodeMatching.MatchesLoosely(_experiment.Topology, setup.NodeNames, setup.Data.ClientNames)),
         (30, setup.IsGossip && !_algorithm.KeepsOptimizer && setup.Local.Optimizer?["keep_state"] is true),
         (30, UsesAny(DPsgd.Entry, ChocoSgd.Entry) && setup.Local is not { Optimizer: null, CountsSteps: false }),
+        (31, SetsAny(NodePlacement.Key, "evaluation.per_node") || UsesAny(FixedGraphs.Isolated)),
+        (31, _experiment.Lists(Rule.ShuffledNodes) || _experiment.ListLandscapeMetrics().Contains(LandscapeMetrics.Dissimilarity)),
     ];
 
     private bool SetsAny(params string[] keys) => ExperimentFacts.Collect(_experiment).Keys.Overlaps(keys);

@@ -35,7 +35,7 @@ internal static class ConvergenceNotes
     /// <summary>Returns a note if sampling leaves most edges of the graph unused, or null.</summary>
     public static string? CheckSampledGossip(RunSetup setup)
     {
-        if (setup is not { Mixing: { } mixing, NewExchanges: null, Experiment.Participation.Kind: not "full" })
+        if (setup is not { Mixing: { IsIsolated: false } mixing, NewExchanges: null, Experiment.Participation.Kind: not "full" })
             return null;
         if (EstimateActiveEdges(setup, mixing.First) is not (> 0 and < MinActiveEdges and var share))
             return null;

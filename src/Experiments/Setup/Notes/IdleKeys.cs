@@ -9,7 +9,7 @@ internal static class IdleKeys
         return
         [
             .. OfAugmentation(run), .. OfModel(setup), .. IdleStepKeys.List(run), .. IdleAlgorithmKeys.List(run),
-            .. IdleTimingKeys.List(run), .. OfEvaluation(setup), .. OfFederation(setup),
+            .. IdleTimingKeys.List(run), .. IdleGraphKeys.List(setup), .. OfEvaluation(setup), .. OfFederation(setup),
         ];
     }
 

@@ -14,6 +14,9 @@ function placeNodes(nodes, edges) {
 }
 
 function computeLayout(nodes, edges) {
+  const torus = placeOnTorus(nodes, edges);
+  if (torus)
+    return torus;
   const circle = Array.from({ length: nodes }, (_, i) => [Math.sin(2 * Math.PI * i / nodes), -Math.cos(2 * Math.PI * i / nodes)]);
   if (nodes > MAX_PLACED)
     return circle;
@@ -31,6 +34,23 @@ function computeLayout(nodes, edges) {
   }
 
   return fitIntoSquare(places);
+}
+
+// Returns null unless the graph is the built-in torus. Each column is a loop around the tube, and each row goes around the hole.
+function placeOnTorus(nodes, edges) {
+  let rows = Math.floor(Math.sqrt(nodes));
+  while (nodes % rows !== 0)
+    rows--;
+  const columns = nodes / rows;
+  const isAhead = (a, b) => b === (a + columns) % nodes || b === a - a % columns + (a + 1) % columns;
+  if (rows < 3 || edges.length !== 2 * nodes || !edges.every(({ from, to }) => isAhead(from, to) || isAhead(to, from)))
+    return null;
+  return Array.from({ length: nodes }, (_, node) => {
+    const aroundTube = 2 * Math.PI * Math.floor(node / columns) / rows;
+    const aroundHole = 2 * Math.PI * (node % columns + 0.3 * Math.sin(aroundTube)) / columns;
+    const radius = 0.68 + 0.32 * Math.cos(aroundTube);
+    return [radius * Math.sin(aroundHole), -radius * Math.cos(aroundHole)];
+  });
 }
 
 function countHops(nodes, edges) {

@@ -27,6 +27,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
     [
         .. StudyNote.RankAll(NoteRank.Invalid, comparison.Obstacles),
         .. FindingNotes.Collect([comparison]),
+        .. PlacementNotes.Collect(comparison.Arms),
         .. StudyNote.RankAll(NoteRank.Result, [.. _verdicts.DescribeRatios(), .. OtherAccuracies()]),
         .. Warnings(),
         .. StudyNote.RankAll(NoteRank.Provisional, _verdicts.DescribeLateGains()),

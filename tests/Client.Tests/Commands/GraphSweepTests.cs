@@ -1,0 +1,107 @@
+namespace Starling.Client.Tests.Commands;
+
+/// <summary>Sweeps of one algorithm over graphs, placements and partitions.</summary>
+[Slow]
+public sealed class GraphSweepTests : IDisposable
+{
+    private const string Experiment =
+        """
+        rounds: 4
+        data: { source: digits, clients: 16, train_samples: 320, partition: { kind: pathological, classes_per_client: 1 } }
+        model: { kind: linear }
+        local: { steps: 2, batch_size: 16, learning_rate: 0.5 }
+        algorithm: { name: dfedavg }
+        topology: { kind: ring }
+        evaluation: { every: 0 }
+        """;
+
+    private readonly TempFolder _folder = new();
+
+    private string Study => _folder["sweep"];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task AValueOfTheFirstKey_GivesEachTableItsOwnBaseline()
+    {
+        var output = await SweepAsync(
+            "--vary", "topology.kind=ring,grid,torus", "--vary", "data.partition={ kind: pathological, classes_per_client: 1 },{ kind: iid }");
+
+        var within = await RunAsync("compare", Study, "--baseline", "ring", "--out", _folder["within"]);
+
+        Assert.Equal(2, output.Split("vs baseline").Length - 1);
+        Assert.Contains("use `starling compare DIR --baseline ring`", File.ReadAllText(_folder["sweep/table.md"]).Replace("\\", ""));
+        Assert.Equal(2, within.Split("vs ring  ").Length - 1);
+        Assert.DoesNotContain("--baseline", within);
+        var rows = ReadRows("within/table.csv");
+        foreach (var block in rows.GroupBy(row => row["data.partition"]))
+        {
+            var ring = block.Single(row => row["topology.kind"] == "ring");
+            Assert.Equal("baseline", ring["verdict"]);
+            Assert.All(block.Where(row => row != ring), row =>
+                Assert.Equal(double.Parse(row["result"]) - double.Parse(ring["result"]), double.Parse(row["difference"]), tolerance: 1e-9));
+        }
+
+        Assert.StartsWith("identical", await RunAsync("verify", Study, "--runs", "1"));
+    }
+
+    [Fact]
+    public async Task ASweepOfPlacements_ShowsTheNeighbourhoodDistance_AndCanBePlottedAgainstIt()
+    {
+        await SweepAsync("--vary", "topology.placement=clustered,mixed");
+
+        await RunAsync("compare", Study, "--vary", "neighbourhood_distance", "--out", _folder["against"]);
+
+        var distances = ReadRows("sweep/runs.csv").ToLookup(row => row["topology.placement"], row => double.Parse(row["neighbourhood_distance"]));
+        Assert.True(distances["mixed"].Max() < distances["clustered"].Min());
+        Assert.Equal(distances["mixed"].Average(), double.Parse(ReadRows("sweep/table.csv")[1]["neighbourhood_distance"]), tolerance: 1e-9);
+        Assert.Matches($"neighbourhood distance +{distances["clustered"].Average():0.00} ", File.ReadAllText(_folder["sweep/table.txt"]));
+        Assert.Contains(">neighbourhood distance", File.ReadAllText(Directory.GetFiles(_folder["against"], "figure.svg").Single()));
+    }
+
+    [Fact]
+    public async Task ArmsWithDifferentDefaultPlacements_GetANote()
+    {
+        var path = _folder.Write("ring.csv", string.Concat(Enumerable.Range(0, 16).Select(node => $"{node},{(node + 1) % 16}\n")));
+
+        var output = await SweepAsync("--vary", $"topology={{ kind: ring }},{{ kind: edges, path: '{path}' }}");
+
+        Assert.Matches(@"at random in .*ring.*by their index in .*edges.*Set topology\.placement", string.Join(' ', output.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries)));
+    }
+
+    [Fact]
+    public async Task AStoredSweepOnATorus_Verifies_AndKeepsItsGapWhenItIsRepeated()
+    {
+        var stored = SourceTree.Path("tests/stored/d3be95b8-graphs/study.zip");
+        await System.IO.Compression.ZipFile.ExtractToDirectoryAsync(stored, _folder["stored"]);
+        Directory.Move(_folder["stored/repeated"], Study);
+        var graphs = $"topology={{kind: torus}},{{kind: sequence, path: '{_folder["stored/code/cycle.csv"]}'}}";
+        string[] command = ["run", _folder["stored/code/gossip.yaml"], "--seeds", "2", "--vary", graphs, "--vary", "data.partition.classes_per_client=2,3"];
+
+        var (code, output, error) = await Captured.RunAsync("verify", stored, "--runs", "8");
+        await RunAsync([.. command, "--out", Study]);
+        await RunAsync([.. command, "--out", _folder["new"]]);
+
+        Assert.True(code == ExitCode.Done, output + error);
+        Assert.Contains("a client's place in the graph", error);
+        Assert.Equal(0.05, double.Parse(ReadRows("sweep/runs.csv")[^1]["spectral_gap"]), tolerance: 1e-4);
+        Assert.DoesNotContain("neighbourhood_distance", ReadRows("sweep/runs.csv")[0].Keys);
+        Assert.True(double.Parse(ReadRows("new/runs.csv")[^1]["spectral_gap"]) > 0.2);
+    }
+
+    private Dictionary<string, string>[] ReadRows(string name)
+    {
+        var lines = File.ReadAllLines(_folder[name]).Select(line => line.Split(',')).ToArray();
+        return [.. lines[1..].Select(cells => lines[0].Zip(cells).ToDictionary())];
+    }
+
+    private Task<string> SweepAsync(params string[] options) =>
+        RunAsync(["run", _folder.Write("gossip.yaml", Experiment), "--seeds", "2", "--measure", "mean_node_accuracy", "--out", Study, .. options]);
+
+    private static async Task<string> RunAsync(params string[] command)
+    {
+        var (code, output, error) = await Captured.RunAsync(command);
+        Assert.True(code == ExitCode.Done, error);
+        return output;
+    }
+}
