@@ -39,6 +39,9 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
             + "and v ← v + Δ̄², and then sets x ← x + η_g m/(√v + τ).",
     };
 
+    /// <summary>Whether an option of <see cref="OptionsOf"/> is one that its algorithm ignores.</summary>
+    internal static bool IsUnused(Option option) => ReferenceEquals(option.Summary, Unused);
+
     /// <summary>
     /// The options of the three and of <see cref="FedAvgM"/>: the same, so that they can be compared by changing the name alone.
     /// </summary>

@@ -1,4 +1,5 @@
 using Starling.Simulation.Tests.Generated;
+using Starling.Simulation.Tests.TorchModules;
 
 namespace Starling.Simulation.Tests.Rounds;
 
@@ -56,6 +57,22 @@ public sealed class NodeOptimizerTests : IDisposable
         Assert.NotEqual(ReadSharedModel(clients), ReadSharedModel(reset), (a, b) => Math.Abs(a - b) < 1e-3);
 
         static IEnumerable<float> ReadSharedModel(Recorder run) => new Run(run.Directory).Model[0].Data.ToArray();
+    }
+
+    [Slow]
+    [Fact]
+    public void WithBatchNorm_NodesFollowTheClientsOfFedAvg()
+    {
+        var kind = TestModule.CreateKind(() => TestModule.CreateCnn());
+        string[] nodes = ["algorithm={ name: dfedavg }", "topology.kind=complete"];
+
+        var expected = ComputeLoss(Kept, "algorithm={ name: fedavg, weighting: uniform }");
+
+        Assert.Equal(expected, ComputeLoss([Kept, .. nodes]), 1e-5);
+        Assert.NotEqual(expected, ComputeLoss(["local.optimizer.kind=momentum", .. nodes]), 1e-2);
+
+        double ComputeLoss(params string[] sets) =>
+            TestModule.Parse(kind, _folder, ["participation={ kind: full }", "local.batch_size=full", .. sets]).Run().Rounds[^1].TestLoss!.Value;
     }
 
     [Theory]

@@ -65,12 +65,10 @@ internal static class IdleAlgorithmKeys
 
         if (run.Setup.Local.BatchSize is not null && AlgorithmFacts.UsesCoding(run.Experiment))
             yield return new("local.batch_size", $"{name} always computes the full gradient; use full");
-        if (name != "fedavgm")
-            yield break;
-        foreach (var option in run.Algorithm.Options)
+        foreach (var option in run.Algorithm.Options.Where(FedOpt.IsUnused))
         {
-            if (option.Name is "beta2" or "epsilon" or "initial_second_moment" && !Equals(options[option.Name], option.Default))
-                yield return new($"algorithm.{option.Name}", "fedavgm keeps no second moment; remove it");
+            if (!Equals(options[option.Name], option.Default))
+                yield return new($"algorithm.{option.Name}", $"{name} accepts it only so that you can switch from fedadam; remove it");
         }
     }
 

@@ -8,6 +8,8 @@ internal static class IdleStepKeys
 {
     private const string Reset = "it is reset in every round, and no client takes more than one step";
 
+    private static readonly AlgorithmEntry[] _proximal = [FedProx.Entry, FedAcg.Entry, FedAsync.Entry];
+
     public static IEnumerable<IdleKey> List(RunFacts run) => [.. OfMomentum(run), .. OfOptimizer(run), .. OfSchedule(run)];
 
     private static IEnumerable<IdleKey> OfMomentum(RunFacts run)
@@ -21,7 +23,7 @@ internal static class IdleStepKeys
 
         if (name == DFedAvgM.Entry.Name && options.NumberOrNull("theta") is > 0 and var theta && run.MostSteps == 1)
             yield return new("algorithm.theta", $"{Reset}; use dfedavg with {WriteKeptMomentum(theta)}");
-        if (name == FedProx.Entry.Name && options.NumberOrNull("mu") > 0 && run.MostSteps == 1)
+        if (_proximal.Contains(run.Algorithm) && options.NumberOrNull("mu") > 0 && run.MostSteps == 1)
             yield return new("algorithm.mu", "the proximal term is zero in the first step, and no client takes another; raise local.steps");
     }
 
