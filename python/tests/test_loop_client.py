@@ -196,6 +196,13 @@ def test_sites_report_weighted_means_that_choose_the_best_model(federation, monk
     errors = capsys.readouterr().err
     assert "returned accuracy = 93.0" in errors and "returned loss = nan" in errors and "Dropped" not in errors
 
+    def evaluate_in_other_shapes(parameters):
+        return [(1.0, 0.5), {"recall": [0.1, 0.2]}, {"loss": 5.0}][int(parameters["w"][0]) - 1]
+
+    assert np.array_equal(run(evaluate_in_other_shapes, None)["test_loss"], [np.nan, np.nan, 5], equal_nan=True)
+    errors = capsys.readouterr().err
+    assert "returned a tuple; return a dict" in errors and "returned a list for recall" in errors
+
     none = run(None, None)
     assert both.hash == one.hash == none.hash and "best" not in none.manifest
     assert any("no evaluated round has a value of test_loss" in finding["text"] for finding in none.findings)

@@ -28,6 +28,10 @@ internal static partial class CommandLine
         {
             if (UnknownOptions.Describe(parsed) is { Length: > 0 } unknown)
                 return ReportUsage(parsed, unknown, terminal.Error);
+            if (catalogue?.Program is null && MisplacedWords.ReportPlugIn(args, parsed, terminal.Error))
+                return ExitCode.BadInput;
+            if (MisplacedWords.DescribeList(parsed) is { } misplaced)
+                return Failures.Report(new InputException(misplaced), terminal.Error);
             if (parsed.Errors.Count > 0)
                 return ReportUsage(parsed, Faults(parsed), terminal.Error);
         }
@@ -110,6 +114,8 @@ internal static partial class CommandLine
         {
             (_, "help") => "--help",
             (RootCommand, "status") => "list",
+            (RootCommand, "runs") => "page",
+            (RootCommand, "plot") => "compare RUNS --out DIR",
             (RootCommand, "download") => "fetch",
             (RootCommand, "partition") => "data show",
             _ => null,

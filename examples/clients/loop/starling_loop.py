@@ -186,15 +186,27 @@ class _Site:
             self.send(failure=wire.Failure(order=self.order.number, reason="A parameter is not finite.", diverged=True))
 
     def send_evaluation(self) -> None:
-        values = {name: float(value) for name, value in self.evaluate(self.split_vector(np.frombuffer(self.received, "<f4").copy())).items()}
-        for name, value in values.items():
-            if not math.isfinite(value) or (name == "accuracy" and not 0 <= value <= 1):
-                reason = f"evaluate returned {name} = {value}; a metric must be finite, and accuracy a fraction from 0 to 1."
-                print(f"Round {self.order.round} has no metrics of this site: {reason}", file=sys.stderr)
-                self.send(failure=wire.Failure(order=self.order.number, reason=reason))
-                return
-        metrics = [wire.SiteMetric(name=name, value=value) for name, value in values.items()]
+        values = self.evaluate(self.split_vector(np.frombuffer(self.received, "<f4").copy()))
+        if reason := self.check_metrics(values):
+            print(f"Round {self.order.round} has no metrics of this site: {reason}", file=sys.stderr)
+            self.send(failure=wire.Failure(order=self.order.number, reason=reason))
+            return
+        metrics = [wire.SiteMetric(name=name, value=float(value)) for name, value in values.items()]
         self.send(reply=wire.Reply(order=self.order.number, evaluation=wire.SiteEvaluation(samples=self.test_samples, metrics=metrics)))
+
+    @staticmethod
+    def check_metrics(values: Any) -> str | None:
+        """Returns what is wrong with the result of `evaluate`, or None."""
+        if not hasattr(values, "items"):
+            return f"evaluate returned a {type(values).__name__}; return a dict of numbers, such as {{'accuracy': 0.9}}."
+        for name, value in values.items():
+            try:
+                number = float(value)
+            except (TypeError, ValueError, RuntimeError):
+                return f"evaluate returned a {type(value).__name__} for {name}; each metric must be a single number."
+            if not math.isfinite(number) or (name == "accuracy" and not 0 <= number <= 1):
+                return f"evaluate returned {name} = {number}; a metric must be finite, and accuracy a fraction from 0 to 1."
+        return None
 
     def split_vector(self, vector: Any) -> dict[str, Any]:
         ends = np.cumsum([math.prod(shape) for shape in self.shapes.values()])

@@ -18,7 +18,17 @@ internal sealed class ArmFaults(SearchedKey[] search, int arms, int settings)
         List<InputFault> faults = [.. _found.GroupBy(one => one.Fault).Select(same => LocateFault([.. same]))];
         if (_found.Exists(NeedsOwnOptions))
             faults.Add(new("--vary", "", $"to give each algorithm its own options, use the form {VariedAlgorithms.Example}."));
+        if (FindUnsharedKey() is { } key)
+            faults.Add(new("--vary", "", $"these algorithms need different {key} sections; give one experiment file for each arm."));
         throw InputException.From(faults);
+    }
+
+    // Returns the section of an error that only some of the varied algorithms have.
+    private string? FindUnsharedKey()
+    {
+        var faults = _found.Where(one => one.Arm.AlgorithmOverride is not null).GroupBy(one => one.Fault.Key.Split('.')[0]);
+        var unshared = faults.Where(same => same.Key is not ("" or "algorithm") && same.DistinctBy(one => one.Arm).Count() < arms);
+        return unshared.FirstOrDefault()?.Key;
     }
 
     // Such as an option without a default, or a --set that only some of the algorithms accept.

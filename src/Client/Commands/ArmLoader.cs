@@ -19,7 +19,9 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         var varied = Parse(request.Vary, "--vary");
         var algorithms = Array.FindAll(varied, key => SweepRules.SelectsAlgorithm(key.Key));
         ArmSource[] files = [.. request.Paths.Select(path => DescribeFile(path, search))];
-        var sources = RemoveForeignOptions(VariedAlgorithms.Expand(files, algorithms, request.Sets));
+        var expanded = VariedAlgorithms.Expand(files, algorithms, request.Sets);
+        var shared = new SharedKeys(expanded, catalogue);
+        var sources = RemoveForeignOptions([.. expanded.Select(arm => shared.RemoveForeign(arm, _notes))]);
         var settings = ListSettings([.. varied.Except(algorithms)], sources);
         var unused = new UnusedKeys(settings, ReadFirstCandidate).Find(sources);
         var faults = new ArmFaults(search, sources.Length, settings.Length);

@@ -25,6 +25,8 @@ internal sealed class ReportCommand(Terminal terminal, Catalogue catalogue)
 
     private string Write(ParseResult parsed)
     {
+        if (Array.Find(parsed.GetValue(_directories)!, path => File.Exists(Path.Combine(path, StudyFile.Name))) is { } study)
+            RejectStudy(study);
         string[] directories = [.. parsed.GetValue(_directories)!.SelectMany(RunFolder.ExpandDirectory)];
         if (directories is [var directory])
         {
@@ -37,5 +39,15 @@ internal sealed class ReportCommand(Terminal terminal, Catalogue catalogue)
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         RunComparison.Load(directories, target: null, catalogue, "report").WriteHtml(path);
         return path;
+    }
+
+    private void RejectStudy(string study)
+    {
+        // The directory that holds a study may also hold runs of its own.
+        if (RunFolder.ExpandDirectory(study).Any(Arm.HasRun))
+            return;
+        throw new InputException(
+            $"{study}: this is a study, not a run; for its table, figure and curves, run "
+            + $"`starling compare {terminal.Error.QuotePath(study)} --out figures`.");
     }
 }

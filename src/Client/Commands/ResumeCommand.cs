@@ -44,10 +44,21 @@ internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
         return await new RemoteWatch(terminal, display, server).FollowAsync(experiment.Id, root: null, cancellation);
     }
 
+    // `run --out DIR` writes DIR/NAME/ID. A study is resumed by its own command.
+    private static string[] ListRuns(string path)
+    {
+        var runs = RunFolder.ExpandDirectory(path);
+        var isRun = File.Exists(new RunFolder(path).Experiment);
+        if (isRun || runs.Any(Arm.HasRun) || !Directory.Exists(path) || File.Exists(Path.Combine(path, StudyFile.Name)))
+            return runs;
+        var nested = Directory.GetDirectories(path).SelectMany(RunFolder.ExpandDirectory).Where(Arm.HasRun).ToArray();
+        return nested.Length > 0 ? [.. nested.OrderBy(Path.GetFileName, StringComparer.Ordinal)] : runs;
+    }
+
     // An experiment's directory stands for its only run.
     private string FindRun(string path, int? rounds)
     {
-        var runs = RunFolder.ExpandDirectory(path);
+        var runs = ListRuns(path);
         if (runs is [var only])
             return only;
         var plugIn = catalogue.Program is { } program ? $" {terminal.Error.QuotePath(program.Path)}" : "";

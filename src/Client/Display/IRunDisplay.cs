@@ -91,7 +91,8 @@ internal sealed record PlanView(
 
     /// <summary>One line, and one for each note.</summary>
     public override string ToString() =>
-        $"{Name}: {Algorithm}, {Clients} clients, {Parameters:N0} parameters, {NumberFormat.FormatRounds(Rounds)}"
+        $"{Name}: {Algorithm}, {NumberFormat.FormatClients(Clients)}, {Parameters:N0} parameters, "
+        + NumberFormat.FormatRounds(Rounds)
         + (DoneRounds > 0 ? $", {DoneRounds} already done" : "")
         + string.Concat(Notes.Select(note => $"\n{note}"));
 }

@@ -39,10 +39,21 @@ internal static class StudyText
     private static string Render(IStudyTable table, string? otherNotes, int width) => JoinParagraphs(
     [
         .. RenderMain(table, width, isBrief: false),
+        table is StudyTable study ? WrapNotes(DescribeNumberedArms([.. study.Comparison.Arms]), width) : [],
         .. new OtherMetrics(table.Results).Tables.Select(other => RenderOther(other, width)),
         WrapNotes(SelectNotes(table.RankedNotes, otherNotes), width),
         LineWrapping.WrapProse(table.Caption, width, indent: 0),
     ]);
+
+    private static IEnumerable<string> DescribeNumberedArms(Arm[] arms)
+    {
+        var keys = Array.ConvertAll(arms, arm => arm.Keys);
+        if (!ExperimentLabels.AreNumbered(keys))
+            return [];
+        return from pair in arms.Zip(Namesakes.DescribeChanges(keys))
+               where pair.Second is not null
+               select $"{Escapes.OneLine(pair.First.Name)}: {pair.Second}";
+    }
 
     private static List<string> RenderStudy(StudyTable table, int width, bool isBrief)
     {

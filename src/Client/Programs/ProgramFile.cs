@@ -79,9 +79,9 @@ internal sealed class ProgramFile(string path)
         return StarlingTool.RunAsync(args, program.AddTo).GetAwaiter().GetResult();
     }
 
-    private static bool IsPlugIn(string argument) =>
+    public static bool IsPlugIn(string argument) =>
         !argument.StartsWith('-') && Path.GetExtension(argument) is ".cs" or ".dll" or ".py";
 
     // Of the commands that read an experiment, `data show` alone has two words.
-    private static int PlaceIn(IReadOnlyList<string> args) => args is ["data", "show", ..] ? 2 : 1;
+    public static int PlaceIn(IReadOnlyList<string> args) => args is ["data", "show", ..] ? 2 : 1;
 }

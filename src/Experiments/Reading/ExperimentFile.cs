@@ -35,13 +35,13 @@ public static class ExperimentFile
 
     /// <summary>Returns <c>algorithm.name</c>, or null if there is none. The experiment need not be valid.</summary>
     /// <exception cref="InputException">The file cannot be read.</exception>
-    internal static string? FindAlgorithmName(string path, IReadOnlyList<string> overrides)
-    {
-        var place = new Place(path, 0);
-        var root = YamlReader.Read(ReadText(path), _ => place, new()) as MapNode ?? new(place, []);
-        root = overrides.Aggregate(root, (node, set) => Overrides.Apply(node, set, new()));
-        return (root.Find("algorithm", "name") as ScalarNode)?.Text;
-    }
+    internal static string? FindAlgorithmName(string path, IReadOnlyList<string> overrides) =>
+        (ReadUnchecked(path, overrides).Find("algorithm", "name") as ScalarNode)?.Text;
+
+    /// <summary>Returns whether a top-level section is given. The experiment need not be valid.</summary>
+    /// <exception cref="InputException">The file cannot be read.</exception>
+    internal static bool HasSection(string path, IReadOnlyList<string> overrides, string section) =>
+        ReadUnchecked(path, overrides).Find(section) is MapNode;
 
     /// <summary>
     /// Reads the experiment of a run directory. Validation rules that were added after the run started do not prevent it from resuming.
@@ -108,6 +108,13 @@ public static class ExperimentFile
         return faults.IsEmpty
             ? (KindSection)RecordBinder.Bind(typeof(KindSection), section)
             : throw faults.ToException();
+    }
+
+    private static MapNode ReadUnchecked(string path, IReadOnlyList<string> overrides)
+    {
+        var place = new Place(path, 0);
+        var root = YamlReader.Read(ReadText(path), _ => place, new()) as MapNode ?? new(place, []);
+        return overrides.Aggregate(root, (node, set) => Overrides.Apply(node, set, new()));
     }
 
     private static bool IsResolved(MapNode map) =>

@@ -65,7 +65,7 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
             "; FedBuff is a schedule: use algorithm: { name: fedavg, weighting: uniform } with schedule: { kind: buffered, size: 5 } "
                 + "and a devices section, as in examples/asynchrony/fedbuff.yaml",
         "" when !TakesInputsOnly && path is "algorithm.name" or "model.kind" or "data.source" =>
-            "; if a plug-in defines it, pass that file too",
+            "; if a plug-in defines it, pass that file first",
         "" when path.StartsWith("evaluation.metrics", StringComparison.Ordinal) =>
             "; for a metric of your own, define metrics(self, model, batch) in a starling.Task",
         _ => "",
@@ -82,7 +82,17 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
             ? full
             : Fault(scalar, path, TakesInputsOnly
                 ? $"there is no attachment {Path.GetFileName(full)}; send it with the experiment"
-                : $"there is no file {(key.TakesFolder ? "or directory " : "")}{full}; paths are relative to the experiment file");
+                : $"there is no file {(key.TakesFolder ? "or directory " : "")}{full}; paths are relative to the experiment file"
+                    + SuggestWorkingDirectory(scalar));
+    }
+
+    // An override may apply to files in several directories, so it needs the full path.
+    private string SuggestWorkingDirectory(ScalarNode scalar)
+    {
+        if (Path.IsPathRooted(scalar.Text) || !Path.Exists(scalar.Text))
+            return "";
+        var full = Path.GetFullPath(scalar.Text);
+        return $", so for the one in the working directory, write {(scalar.Place.IsOverride ? full : Path.GetRelativePath(folder, full))}";
     }
 
     private object? FileOfMapping(Option key, MapNode map, string path)
@@ -152,6 +162,8 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
     {
         ScalarNode { Plain: false } scalar when ScalarReader.Read(key.Kind, scalar.Text, plain: true) is not null =>
             $"\"{Clip(scalar.Text)}\" is quoted, so it is read as a string; remove the quotes; allowed: {Allowed.Values(key)}",
+        ScalarNode scalar when path == "local.epochs" && ScalarReader.Read(OptionKind.Number, scalar.Text, scalar.Plain) is > 0.0 =>
+            $"'{Clip(scalar.Text)}' is not allowed; allowed: {Allowed.Values(key)}; for a part of an epoch, set local.steps instead",
         ScalarNode scalar => $"'{Clip(scalar.Text)}' is not allowed; allowed: {Allowed.Values(key)}",
         ListNode => $"a list is not allowed; allowed: {Allowed.Values(key)}",
         _ => $"this mapping is not allowed; allowed: {Allowed.Values(key)}",

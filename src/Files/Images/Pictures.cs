@@ -80,8 +80,8 @@ internal sealed class Pictures(int count, bool asStored = false)
 
     private string DescribeExpectedShape() => _isForModel
         ? $"the model needs {Text(Shape)}; convert it as the training images were converted."
-        : $"{_first} is read with {Text(Shape)}; convert all images to the same size and number of channels, or let a task do it. "
-            + Recipe;
+        : $"{_first} is read with {Text(Shape)}; convert all images to the same size and number of channels, or let a PyTorch "
+            + "Dataset do it. See docs/data.md#train-on-your-own-images.";
 
     private void Begin(string where, ImageShape shape)
     {

@@ -37,7 +37,8 @@ internal static class PartitionFigure
             .. report.Classes == 0 ? [] : DrawHeatMap(map, counts, clients, classes), .. map.DrawXAxis(),
         ];
         var width = Left + Math.Max(clients.Length, TitleCharacter * heading.Text.Length) + Right;
-        var totals = $"{NumberFormat.Count(report.TrainSamples)} samples, {NumberFormat.Count(report.Clients)} clients";
+        var noun = report.Clients == 1 ? "client" : "clients";
+        var totals = $"{NumberFormat.Count(report.TrainSamples)} samples, {NumberFormat.Count(report.Clients)} {noun}";
         return new(width, map.Frame.Bottom + Plot.BottomMargin, shapes) { Title = $"{title} ({name}: {totals})" };
     }
 

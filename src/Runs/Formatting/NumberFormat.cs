@@ -49,6 +49,8 @@ internal static class NumberFormat
     /// <summary>Returns "1 round" or "N rounds".</summary>
     internal static string FormatRounds(int rounds) => rounds == 1 ? "1 round" : $"{rounds} rounds";
 
+    internal static string FormatClients(int clients, string noun = "client") => clients == 1 ? $"1 {noun}" : $"{clients} {noun}s";
+
     /// <summary>Bytes in decimal units: 999 B, 2.6 kB.</summary>
     public static string Bytes(double? bytes, int decimals = 1) => bytes is { } value && ScaleFor(Unit.Bytes, value) is var (size, name)
         ? $"{(size == 1 ? Number(value, 3) : Fixed(value / size, decimals))} {name}"

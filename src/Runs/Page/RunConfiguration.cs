@@ -39,7 +39,7 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
         string?[] parts =
         [
             FindKey("algorithm.name")?.Value,
-            $"{views.Clients} {views.Member}s",
+            NumberFormat.FormatClients(views.Clients, views.Member),
             DescribeSection("topology"),
             FindKey("data.external_clients")?.Value == $"{views.Clients}" ? null : DescribeSection("data.partition"),
             $"{NumberFormat.Count(views.Parameters)} parameters",
@@ -98,12 +98,19 @@ internal sealed record ConfiguredKey(string Name, string Value);
 /// <param name="Own">Of each group of runs that differ by their seed alone, its other keys.</param>
 internal sealed record ComparedKeys(IReadOnlyDictionary<string, string> Common, IReadOnlyDictionary<string, Dictionary<string, string>> Own)
 {
+    /// <summary>What each group outside a study changed, compared with the others of its name. A study has columns for its keys.</summary>
+    public IReadOnlyDictionary<string, string> Changes { get; private init; } = new Dictionary<string, string>();
+
     /// <summary>Compares the experiments of runs.</summary>
     public static ComparedKeys From(IEnumerable<ListedRun> runs)
     {
-        var own = runs.Where(run => run.Experiment.Length > 0).DistinctBy(run => run.Group).ToDictionary(run => run.Group, KeysOf);
+        ListedRun[] readable = [.. runs.Where(run => run.Experiment.Length > 0)];
+        var own = readable.DistinctBy(run => run.Group).ToDictionary(run => run.Group, KeysOf);
         if (own.Count == 0)
             return new(new Dictionary<string, string>(), own);
+        string[] single = [.. readable.Where(run => run.Study is null).Select(run => run.Group).Distinct()];
+        var changes = single.Zip(Namesakes.DescribeChanges([.. single.Select(group => own[group])]))
+            .Where(pair => pair.Second is not null).ToDictionary(pair => pair.First, pair => pair.Second!);
         var common = own.Values.First().Where(key => own.Values.All(keys => keys.GetValueOrDefault(key.Key) == key.Value)).ToDictionary();
         foreach (var keys in own.Values)
         {
@@ -111,7 +118,7 @@ internal sealed record ComparedKeys(IReadOnlyDictionary<string, string> Common, 
                 keys.Remove(key);
         }
 
-        return new(common, own);
+        return new(common, own) { Changes = changes };
     }
 
     // Where files go to makes no other experiment.

@@ -22,13 +22,16 @@ public sealed record ClientsView(
         var samples = Enumerable.Range(0, setup.ClientsWithData).Select(setup.Data.Partition.Count).Order().ToArray();
         var labels = MapLabels(setup, [.. Enumerable.Range(0, setup.ClientsWithData)]);
         return new(
-            labels, samples.Length == 0 ? null : [samples[0], samples[samples.Length / 2], samples[^1]],
+            labels, samples.Length == 0 ? null : [samples[0], FindMedian(samples), samples[^1]],
             setup.Clients - samples.Length, setup.Clients - totals.Participants.Count(client => totals.Of(client).Rounds > 0),
             [
                 .. totals.Participants.OrderByDescending(client => BusyClient.StepsOf(client, setup, totals)).ThenBy(client => client)
                     .Take(Listed).Select(client => BusyClient.FromTotals(client, setup, totals, run.Records.Count)),
             ]);
     }
+
+    // As `data show` has it, but rounded up to a whole sample.
+    private static int FindMedian(int[] sorted) => (int)((sorted[(sorted.Length - 1) / 2] + 1L + sorted[sorted.Length / 2]) / 2);
 
     /// <summary>Returns the label shares of some clients, one row for each. The row of an external client is empty.</summary>
     internal static HeatMap? MapLabels(RunSetup setup, int[] clients)

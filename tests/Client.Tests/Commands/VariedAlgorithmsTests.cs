@@ -48,6 +48,52 @@ public sealed class VariedAlgorithmsTests : IDisposable
         Assert.Equal(File.ReadAllText(_folder["study/table.csv"]), File.ReadAllText(_folder["review/repeated/table.csv"]));
     }
 
+    [Theory]
+    [InlineData("dfedsam", "topology: { kind: ring }", "seed=0", "fedavg is not decentralised")]
+    [InlineData("dfedsam", "", "topology.kind=ring", "fedavg is not decentralised")]
+    [InlineData("fedprox", "", "algorithm.mu=0.1", "fedavg has no algorithm.mu")]
+    public async Task AKeyOfOtherArms_IsLeftOutWithANote(string other, string section, string set, string note)
+    {
+        var file = Write("one", other, rest: section);
+        var baseline = await Captured.RunAsync("run", Write("fedavg", "fedavg"), "--quiet", "--out", _folder["runs"]);
+        var own = await Captured.RunAsync("run", file, "--set", set, "--quiet", "--out", _folder["runs"]);
+
+        var notes = await SucceedAsync("run", file, "--vary", $"algorithm.name=fedavg,{other}", "--set", set, "--seeds", "1", "--out", _folder["one"]);
+
+        Assert.Contains($"note: {note}", notes);
+        Assert.Equal(ReadHash(baseline.Out.Trim()), ReadHash(Directory.GetDirectories(_folder["one/fedavg"]).Single()));
+        Assert.Equal(ReadHash(own.Out.Trim()), ReadHash(Directory.GetDirectories(_folder[$"one/{other}"]).Single()));
+        await SucceedAsync("verify", _folder["one/study.zip"]);
+
+        static string? ReadHash(string run) => Manifest.Read(Path.Combine(run, "manifest.json")).Hashes.Final;
+    }
+
+    [Fact]
+    public async Task TheFilesTopology_CanBeVariedBesideAServerBaseline()
+    {
+        var file = Write("one", "dfedsam", rest: "topology: { kind: ring }");
+
+        await SucceedAsync(
+            "run", file, "--vary", "algorithm.name=fedavg,dfedsam", "--vary", "topology.kind=ring,complete", "--seeds", "1", "--out", _folder["one"]);
+
+        Assert.Single(Directory.GetDirectories(_folder["one/fedavg"]));
+        Assert.Equal(2, Directory.GetDirectories(_folder["one/dfedsam"]).Length);
+    }
+
+    [Fact]
+    public void TheSixFiles_HaveEqualWork_AndTheServerAveragesShareAParticipation()
+    {
+        var files = Directory.GetFiles(SourceTree.Path("examples/six-algorithms"), "*.yaml");
+
+        var arms = new ArmLoader(new(files, [], [], [], 1, null), Catalogue.BuiltIn, null, new(1, default)).Load(default);
+
+        Assert.Equal(6, arms.DistinctBy(arm => arm.Experiment.Algorithm.Name).Count());
+        Assert.All(arms, arm => Assert.Equal(
+            (60, 64, 8), (arm.Experiment.Rounds, arm.Experiment.Local.Steps * arm.Experiment.Local.BatchSize ?? 0, arm.Candidates.Count)));
+        var partial = Assert.Single(arms.GroupBy(arm => arm.Experiment.Participation), same => same.Key.Kind != "full");
+        Assert.Equal(["fedau", "fedavg", "fedspeed"], partial.Select(arm => arm.Name).Order());
+    }
+
     [Fact]
     public void TheTuneKeyOfTheFile_AppliesToTheArmsWithThatOption()
     {
@@ -79,7 +125,9 @@ public sealed class VariedAlgorithmsTests : IDisposable
     [InlineData("varied twice", "--vary", Both, "--vary", "algorithm.name=fedau")]
     [InlineData("is also tuned", "--vary", Both, "--tune", Both)]
     [InlineData("would replace --set", "--vary", Both, "--set", "algorithm.name=fedau")]
-    [InlineData("to give each algorithm its own options", "--vary", Both, "--set", "algorithm.rho=0.1")]
+    [InlineData("to give each algorithm its own options", "--vary", Both, "--set", "algorithm.mu=0.1")]
+    [InlineData("topology: ", "--vary", "algorithm.name=fedavg,scaffold", "--set", "topology.kind=ring")]
+    [InlineData("need different local sections; give one experiment file for each arm", "--vary", "algorithm.name=fedavg,econtrol")]
     [InlineData("--tune algorithm.mu=1,2: algorithm.mu: not a key of fedavg", "--vary", Both, "--tune", "algorithm.mu=1,2")]
     [InlineData("{ kind: adam },{ kind: adamx }: local.optimizer.kind: 'adamx'", "--tune", "local.optimizer={ kind: adam },{ kind: adamx }")]
     [InlineData("error: --vary data.train_samples=99999: ", "--vary", "data.train_samples=100,99999")]

@@ -6,13 +6,14 @@ const MAX_LABEL_KEYS = 3; // as in ExperimentLabels.cs
 const experiments = {
   common: {}, // the keys that all have alike
   own: {}, // group → its other keys
+  changes: {}, // group → what it changed, compared with the others of its name
   labels: new Map(), // group → its arm and setting in a sweep
   validated: new Set(), // the groups of tuning runs
 };
 
 // What the server or the report says of them.
-function takeExperiments({ common, own }) {
-  Object.assign(experiments, { common, own });
+function takeExperiments({ common, own, changes = {} }) {
+  Object.assign(experiments, { common, own, changes });
 }
 
 // A key of a run's experiment; undefined where it has none.

@@ -12,10 +12,12 @@ function summariseRuns(key, title, runs) {
 }
 
 function summariseExperiment(runs) {
-  const [{ id, group, name, algorithm }] = runs;
+  const [{ id, group, name, algorithm, started_at: start }] = runs;
   const summary = summariseRuns(group || id, name, runs);
   if (algorithm.toLowerCase() !== name.toLowerCase())
     summary.remark = algorithm;
+  if (experiments.changes[group])
+    summary.changes = [experiments.changes[group], start && dateText(start)].filter(Boolean).join("\n");
   if (runs.length > 1)
     summary.listChildren = () => runs.toSorted((a, b) => a.seed - b.seed).map(run => summariseRuns(run.id, `seed ${run.seed}`, [run]));
   return summary;

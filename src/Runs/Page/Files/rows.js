@@ -94,9 +94,10 @@ class RunTable {
       this.showRows();
     });
     const name = element("span", "", {}, element("b"), element("small"));
+    const changes = element("div", "", { class: "changes" });
     const label = element("label", "", {}, element("input", "", { type: "checkbox" }), name);
     const cells = this.columns.slice(1).map(({ id, isText }) => element("td", "", { class: isText ? "text" : "", "data-column": id }));
-    return element("tr", "", { class: kind }, element("th", "", { scope: "row" }, opener, label), ...cells);
+    return element("tr", "", { class: kind }, element("th", "", { scope: "row" }, opener, label, changes), ...cells);
   }
 
   fillRow(summary, kind) {
@@ -118,6 +119,7 @@ class RunTable {
     const remarks = listRemarks(summary);
     write(row.querySelector("b"), title);
     write(row.querySelector("small"), remarks.join(" · "));
+    write(row.querySelector(".changes"), summary.changes ?? "");
     row.querySelector("label").title = [title, ...remarks].join(" · ");
     this.columns.slice(1).forEach((column, i) => fillCell(row.cells[i + 1], column, summary));
     this.addActions(row, runs);

@@ -2,14 +2,19 @@
 "use strict";
 
 const VIEWS = [
-  { key: "graph", title: "Topology", make: graphView, isLeading: true },
-  { key: "clients", title: "Clients", make: clientTableView, isLeading: true },
+  { key: "graph", title: "Topology", make: graphView, leads: () => true },
+  { key: "clients", title: "Clients", make: clientTableView, leads: hasClientResults },
   { key: "participation", title: "Participation", make: participationView },
   { key: "labels", title: "Label distribution per client", make: labelsView },
   { key: "accuracy", title: "Accuracy per client", make: accuracyView },
   { key: "timeline", title: "Timeline of a round", make: timelineView },
   { key: "traffic", title: "Communication", make: trafficView },
 ];
+
+// Without results, a table of clients would only push the curves off the first screen.
+function hasClientResults({ graph, accuracies }) {
+  return Boolean(graph) || accuracies.length > 0;
+}
 
 // What matters first: of a private run ε, of an asynchronous one its time and staleness, and then what every run has.
 function tilesOf(run, views, curves) {
@@ -57,8 +62,8 @@ function showRun(parent, run, { findings, views }) {
   // What there is nothing of is said below the others, to whoever misses it.
   const member = views.is_decentralised ? "node" : "client";
   const all = VIEWS.map(view => ({ ...view, made: view.make(run, views, member) })).filter(view => view.made !== null);
-  for (const { key, title, made, isLeading } of all.filter(({ made }) => typeof made !== "string")) {
-    (isLeading ? leading : grid).append(element("section", "", { class: "view", "aria-labelledby": `view-${key}`, "data-view": key },
+  for (const { key, title, made, leads } of all.filter(({ made }) => typeof made !== "string")) {
+    (leads?.(views) ? leading : grid).append(element("section", "", { class: "view", "aria-labelledby": `view-${key}`, "data-view": key },
       element("h3", title, { id: `view-${key}` }), ...made));
   }
 

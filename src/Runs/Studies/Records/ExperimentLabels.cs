@@ -17,10 +17,10 @@ internal static class ExperimentLabels
     /// <summary>Labels arms by name, algorithm or differing keys, and numbers them if none of these distinguishes them.</summary>
     /// <param name="arms">The keys of each arm.</param>
     public static string[] ForArms(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) =>
-        FirstDistinct(
-            arms, [Name], [Algorithm], [Name, Algorithm],
-            [Algorithm, .. Settings(Configuration.Contrasting(arms))], [Algorithm, .. Settings(Configuration.Differing(arms))])
-        ?? [.. arms.Select((arm, i) => $"{Label(arm, [Name])} {i + 1}")];
+        LabelByKeys(arms) ?? [.. arms.Select((arm, i) => $"{Label(arm, [Name])} {i + 1}")];
+
+    /// <summary>Whether <see cref="ForArms"/> has to number these arms.</summary>
+    public static bool AreNumbered(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) => LabelByKeys(arms) is null;
 
     /// <summary>Labels runs by name. Runs that share a name also get their algorithm, differing keys and seed, or else their id.</summary>
     public static string[] ForRuns(IReadOnlyList<StudyRun> runs)
@@ -45,6 +45,10 @@ internal static class ExperimentLabels
 
     /// <summary>Returns "alpha" for data.partition.alpha, and "topology" for topology.kind.</summary>
     public static string ShortenKey(string key) => WithoutSelector(key).Split('.')[^1];
+
+    private static string[]? LabelByKeys(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) => FirstDistinct(
+        arms, [Name], [Algorithm], [Name, Algorithm],
+        [Algorithm, .. Settings(Configuration.Contrasting(arms))], [Algorithm, .. Settings(Configuration.Differing(arms))]);
 
     private static IEnumerable<string> ForNamesakes(StudyRun[] runs)
     {

@@ -62,6 +62,8 @@ public sealed class ListedRunTests
         var keys = ComparedKeys.From(runs);
 
         Assert.Equal(["0.2", "0.4"], runs.Select(run => Assert.Single(keys.Own[run.Group])).Select(key => key.Value));
+        Assert.Equal(["local.learning_rate 0.2", "local.learning_rate 0.4"], runs.Select(run => keys.Changes[run.Group]));
+        Assert.Empty(ComparedKeys.From(runs.Select(run => run with { Study = "study" })).Changes);
         Assert.Equal("fedavg", keys.Common["algorithm.name"]);
         Assert.DoesNotContain("seed", keys.Common.Keys);
     }
