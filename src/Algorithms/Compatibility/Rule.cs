@@ -62,4 +62,5 @@ internal enum Rule
     LossScores,             // Some classifiers with their own loss have no accuracy.
     LossSampling,           // data.loss_samples takes a fixed stride from each client's first sample.
     ShuffledNodes,          // A client's place in a built-in graph follows from its index, although its data does too.
+    CompleteRounds,         // A round that lacks a site's evaluation can be the best one, or end the run.
 }

@@ -13,6 +13,8 @@ internal sealed class BestColumn(RunSetup setup)
 
     private bool IsOnTestData => !_measure.IsOnTrainingData && !MayBeLogged && Name != "consensus_distance";
 
+    private bool IsFromSites => IsOnTestData && SiteCoverage.IsFromSites(_measure, hasTestSet: setup.Data.Test is { Count: > 0 });
+
     private bool ScoresOwnModels => Name.Split('_').Contains("personal")
         || (setup.IsGossip && (_measure.IsOfNodes || Name.StartsWith("client_", StringComparison.Ordinal)));
 
@@ -24,9 +26,28 @@ internal sealed class BestColumn(RunSetup setup)
             throw new InputException(error);
     }
 
-    /// <summary>Whether a round has a finite value that is better than that of an earlier round, if there is one.</summary>
-    public bool IsBetter(RoundRecord record, RoundRecord? earlier) => Read(record) is { } value && double.IsFinite(value)
-        && (earlier is null || !_measure.Reaches(Read(earlier)!.Value, target: value));
+    /// <summary>
+    /// Whether a round has a finite value that is better than that of an earlier round, if there is one. If the values come from sites, the
+    /// round that more of them evaluated is better.
+    /// </summary>
+    public bool IsBetter(RoundRecord record, RoundRecord? earlier)
+    {
+        if (Read(record) is not { } value || !double.IsFinite(value))
+            return false;
+        if (earlier is null)
+            return true;
+        if (CountSites(record) != CountSites(earlier))
+            return CountSites(record) > CountSites(earlier);
+        return !_measure.Reaches(Read(earlier)!.Value, target: value);
+    }
+
+    /// <summary>Counts the rounds that have a value, but cannot be the best because fewer sites evaluated them than another one.</summary>
+    public int CountPassedOver(IEnumerable<RoundRecord> records)
+    {
+        double[] sites = [.. records.Where(record => Read(record) is not null).Select(CountSites)];
+        var most = sites.DefaultIfEmpty().Max();
+        return sites.Count(count => count < most);
+    }
 
     public ManifestBest Describe(RoundRecord record) => new(Name, record.Round, Read(record)!.Value);
 
@@ -35,6 +56,9 @@ internal sealed class BestColumn(RunSetup setup)
         Severities.Warning,
         Topics.BestModel,
         best is null ? [$"{Key}: no evaluated round has a value of {Name}, so there is no best model."] : ListCaveats());
+
+    private double CountSites(RoundRecord record) =>
+        record.ExtraOf(SiteColumns.CountColumn) is { } count && IsFromSites && setup.Experiment.Rules.Has(Rule.CompleteRounds) ? count : 0;
 
     private double? Read(RoundRecord record) =>
         RoundRecord.Columns.FirstOrDefault(column => column.Name == Name) is { } own ? (double?)own.Of(record) : record.ExtraOf(Name);
@@ -59,8 +83,7 @@ internal sealed class BestColumn(RunSetup setup)
     {
         if (IsOnTestData && setup.Experiment.Evaluation.Split != EvaluationSection.Validation)
         {
-            var isOfSites = setup.Data.Test is not { Count: > 0 } || Name.StartsWith("site_", StringComparison.Ordinal);
-            yield return isOfSites
+            yield return IsFromSites
                 ? $"The best {Name} is optimistic, because the sites' samples also chose the round; test that model on other samples."
                 : $"The best {Name} is optimistic, because the test set also chose the round; choose it with evaluation.split: validation.";
         }

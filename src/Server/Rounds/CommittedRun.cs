@@ -57,7 +57,7 @@ internal sealed class CommittedRun
     public int NextRound => Commits.Count + 1;
 
     /// <summary>Whether all rounds are finished.</summary>
-    public bool IsOver => Commits.Count > 0 && _evaluation.IsLast(Commits[^1].Record);
+    public bool IsOver => Commits.Count > 0 && IsLast(Commits[^1].Record, Commits[^1].Evaluations);
 
     /// <summary>Whether the engine is in the state after the last of <see cref="Commits"/>. A failure may leave it elsewhere.</summary>
     public bool IsConsistent => Engine.IsConsistent && _roundsRun == Commits.Count;
@@ -142,11 +142,15 @@ internal sealed class CommittedRun
         var isMixed = outcome.HasOtherKernels || Commits is [.., { MixedKernels: true } or { IsOfFirstKernels: true }];
 
         // Other silos record a mismatch in the store. Reading it in every round would slow small experiments down.
-        if (_evaluation.IsLast(record))
+        if (IsLast(record, _siteResults))
             isMixed |= _store.HasOtherKernels(Experiment.Id);
         Commits.Add(Commit.From(Setup, record, details, outcome, isMixed) with { Evaluations = _siteResults });
         return (Commits[^1], Engine.Encode());
     }
+
+    // The accuracy of only some sites does not end the run.
+    private bool IsLast(RoundRecord record, SiteResult[]? results) => _evaluation.IsLast(record)
+        && (_evaluation.IsLast(record with { TestAccuracy = null }) || !PartialEvaluations.PreventStop(Setup, Commits, results));
 
     private void Restore(IReadOnlyList<Commit> commits)
     {

@@ -24,7 +24,7 @@ internal static class SiteSummary
         var changes = records.ListJoined().SelectMany(client => DescribeData(client, records.FindSite(client)));
         return
         [
-            .. DescribeGaps(run.Commits), .. DescribeUncounted(run), .. records.ListStatisticsNotes(),
+            .. DescribeGaps(run.Commits), .. PartialEvaluations.ListNotes(run), .. DescribeUncounted(run), .. records.ListStatisticsNotes(),
             .. obstacles.Take(MaxNamedClients), .. changes.Take(MaxNamedClients),
         ];
     }

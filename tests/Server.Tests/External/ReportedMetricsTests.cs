@@ -38,6 +38,53 @@ public sealed class ReportedMetricsTests(SharedHost shared) : IClassFixture<Shar
         }
     }
 
+    [Fact(Timeout = 120_000)]
+    public async Task ARoundThatLacksASite_IsNotTheBest()
+    {
+        var manifest = await RunTwoSites("output: { best: test_accuracy }", missedRounds: [1, 3]);
+
+        Assert.Equal(new("test_accuracy", 4, 0.6875), manifest.Best);
+        Assert.Contains("output.best passed over 2 rounds that fewer clients evaluated than the best one.", manifest.Observations);
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task ARoundThatLacksASite_DoesNotReachTheStop()
+    {
+        var manifest = await RunTwoSites("evaluation: { stop_at_accuracy: 0.65 }", missedRounds: [2]);
+
+        Assert.Equal(3, manifest.Rounds);
+        Assert.Contains(manifest.Observations, text => text.StartsWith("evaluation.stop_at_accuracy ignored 1 round,", StringComparison.Ordinal));
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task AStopBeforeASiteHasEvaluated_HasAFinding()
+    {
+        var manifest = await RunTwoSites("evaluation: { stop_at_accuracy: 0.65 }", missedRounds: [1]);
+
+        Assert.Equal(1, manifest.Rounds);
+        Assert.Contains(manifest.Observations, text => text.Contains("stopped at the accuracy of 1 of 2 external", StringComparison.Ordinal));
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task ARunThatAnEarlierVersionStarted_KeepsItsRule()
+    {
+        var manifest = await RunTwoSites("evaluation: { stop_at_accuracy: 0.7 }\noutput: { best: test_accuracy }", [2], corrections: "");
+
+        Assert.Equal((2, 2), (manifest.Rounds, manifest.Best!.Round));
+    }
+
+    [Theory]
+    [InlineData("output: { best: test_accuracy }", 2, true)]
+    [InlineData("evaluation: { stop_at_accuracy: 0.7 }", 2, true)]
+    [InlineData("output: { best: test_accuracy }", 1, false)]
+    [InlineData("", 2, false)]
+    public void ANewRun_ListsTheCorrection_OnlyIfItRanksRoundsBySeveralSites(string keys, int sites, bool expected)
+    {
+        var text = SiteFixture.WriteExperiment($"{SiteFixture.Shape}, external_clients: {sites}", $"algorithm: {{ name: fedavg }}\n{keys}");
+
+        Assert.Equal(expected, ExperimentSetup.Load(ExperimentFile.Parse(text, "test.yaml")).File.Text.Contains("complete-rounds", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(13, "0.1")]
     [InlineData(1, "0.038461538461538464")]
@@ -54,6 +101,22 @@ public sealed class ReportedMetricsTests(SharedHost shared) : IClassFixture<Shar
 
     private static SiteEvaluation Create(long samples, params (string Name, double Value)[] metrics) =>
         new() { Samples = samples, Metrics = { metrics.Select(metric => new SiteMetric { Name = metric.Name, Value = metric.Value }) } };
+
+    // Both sites gain 1/32 in every round, so their mean is 0.59375, 0.625, 0.65625 and 0.6875. Alone, the first has over 0.78.
+    private async Task<Manifest> RunTwoSites(string keys, uint[] missedRounds, string corrections = "corrections: [complete-rounds]")
+    {
+        var host = shared.Host;
+        var more = $"algorithm: {{ name: fedavg }}\nfederation: {{ min_clients: 2 }}\n{keys}\n{corrections}";
+        var id = await host.Begin(SiteFixture.WriteExperiment($"{SiteFixture.Shape}, external_clients: 2", more, rounds: 4));
+
+        await Task.WhenAll(
+            TakePart(id, 0, round => Create(10, ("accuracy", 0.75 + (round / 32.0)))),
+            TakePart(id, 1, round => missedRounds.Contains(round) ? null : Create(10, ("accuracy", 0.375 + (round / 32.0)))));
+
+        using var folder = new TempFolder();
+        var number = host.Store.RunFiles(id)!.Index().Single(file => file.Item.Name == "manifest.json").Index;
+        return Manifest.Read(folder.Write("manifest.json", Encoding.UTF8.GetString(host.Resources.Files.Read(id, Table.RunFile, number).Single())));
+    }
 
     private async Task TakePart(string id, uint number, Func<uint, SiteEvaluation?> evaluate)
     {

@@ -84,7 +84,20 @@ internal sealed record CorrectionScope(Rule Correction, string Fault, Func<RunSe
         new(Rule.ShuffledNodes,
             "topology: a client's place in the graph and its data both follow from its index, so they coincide with every seed",
             setup => ClientOrder.AreNodesConfounded(setup.Experiment)),
+        new(Rule.CompleteRounds,
+            "data.external_clients: a round that one of them has not evaluated can be chosen by output.best, or reach stop_at_accuracy",
+            RanksRoundsBySites),
     ];
 
     public static CorrectionScope Find(Rule correction) => All.First(scope => scope.Correction == correction);
+
+    private static bool RanksRoundsBySites(RunSetup setup)
+    {
+        var experiment = setup.Experiment;
+        if (experiment.Data.ExternalClients < 2)
+            return false;
+        if (setup.Data.Test is { Count: > 0 })
+            return experiment.Output.Best?.StartsWith("site_", StringComparison.Ordinal) == true;
+        return experiment.Output.Best is not null || experiment.Evaluation.StopAtAccuracy is not null;
+    }
 }

@@ -13,7 +13,7 @@ namespace Starling.Experiments.Compatibility.Submissions;
 internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, bool hasGpuWorkers = false)
 {
     /// <summary>The newest version that this build reads. Raise it, and add a row, if an earlier silo could misread a feature.</summary>
-    public const int Newest = 31;
+    public const int Newest = 32;
 
     /// <summary>The first version that has <see cref="Rule.Float32Metrics"/>.</summary>
     public const int Float32Metrics = 23;
@@ -95,6 +95,7 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
         (30, UsesAny(DPsgd.Entry, ChocoSgd.Entry) && setup.Local is not { Optimizer: null, CountsSteps: false }),
         (31, SetsAny(NodePlacement.Key, "evaluation.per_node") || UsesAny(FixedGraphs.Isolated)),
         (31, _experiment.Lists(Rule.ShuffledNodes) || _experiment.ListLandscapeMetrics().Contains(LandscapeMetrics.Dissimilarity)),
+        (32, _experiment.Lists(Rule.CompleteRounds)),
     ];
 
     private bool SetsAny(params string[] keys) => ExperimentFacts.Collect(_experiment).Keys.Overlaps(keys);
