@@ -67,6 +67,20 @@ public sealed class TaskTrainingTests : IDisposable
         }
     }
 
+    // On the complete graph, every node has the averaged model.
+    [Fact]
+    public void WithoutAnAccuracy_TheNodesHaveALoss()
+    {
+        string[] sets = ["algorithm.name=dfedsam", "data.test_fraction=0.5", "evaluation.per_node=true"];
+
+        var together = Parse(TestTask.CreateCatalogue(), [.. sets, "topology.kind=complete"]).Run().Rounds[^1];
+        var apart = Parse(TestTask.CreateCatalogue(), [.. sets, "topology.kind=isolated"]).Run().Rounds[^1];
+
+        Assert.Equal(together.TestLoss!.Value, together.ExtraOf("mean_node_loss")!.Value, tolerance: 1e-5);
+        Assert.NotEqual(apart.TestLoss!.Value, apart.ExtraOf("mean_node_loss")!.Value, tolerance: 1e-4);
+        Assert.Null(apart.ExtraOf("min_node_accuracy"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -27,6 +27,8 @@ internal static class Features
         oort | participation={ kind: oort, count: 4 }
         walk | participation={ kind: walk }
         ring | topology={ kind: ring }
+        placed | topology={ kind: ring, placement: mixed }
+        isolated | topology={ kind: isolated }
         pairs | topology={ kind: pairs }
         one-peer | topology={ kind: one-peer-exponential }
         redrawn | topology={ kind: random-regular, degree: 3, redraw_every: 2 }
