@@ -8,7 +8,7 @@ internal static class ModelObservations
 
     /// <summary>The nodes of a decentralised run never exchanged anything.</summary>
     public static Observation NothingSent { get; } = new("nothing_sent", run =>
-        run is { Mixing: not null, IsComplete: true } && run.Records.All(record => record.BytesUp == 0)
+        run is { Mixing.IsIsolated: false, IsComplete: true } && run.Records.All(record => record.BytesUp == 0)
             ? "No node sent a message, so each trained alone, and no node has the averaged model that is evaluated and saved. Check "
                 + "topology, participation and availability."
             : null);

@@ -246,7 +246,7 @@ public sealed class PlacementTests : IDisposable
         Assert.Equal(alone.Average(), run.Records[^1].ExtraOf("mean_node_loss")!.Value, tolerance: 1e-4);
         Assert.All(run.Records, record => Assert.Equal(0, record.BytesUp + record.BytesDown));
         Assert.Equal(0, manifest.SpectralGap);
-        Assert.DoesNotContain(manifest.Observations, text => text.Contains("consensus", StringComparison.Ordinal));
+        Assert.DoesNotContain(manifest.Observations, text => text.Contains("consensus", StringComparison.Ordinal) || text.Contains("topology", StringComparison.Ordinal));
 
         IReadOnlyList<RoundRecord> TrainAlone(int client)
         {

@@ -1,6 +1,6 @@
 using Starling.Training.Data;
 
-namespace Starling.Runs.Results;
+namespace Starling.Runs.Planning;
 
 /// <summary>The numbers by which a manifest describes how hard the problem is, so that sweeps can plot results against them.</summary>
 internal static class Heterogeneity

@@ -1,4 +1,4 @@
-namespace Starling.Experiments.Graphs;
+namespace Starling.Experiments;
 
 /// <summary>Separates <c>topology.placement</c>, which all kinds share, from the options of a kind.</summary>
 internal static class TopologyKeys
