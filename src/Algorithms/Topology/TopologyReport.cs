@@ -16,7 +16,7 @@ public sealed record TopologyReport(
 {
     /// <summary>
     /// The spectral gap per gossip step, from 0 to 1. It is 1 − λ for one W. For a changing graph, it is the largest (1 − λ_τ)/τ, where λ_τ
-    /// is the largest λ of a window of τ consecutive steps, and τ is 1, 2, 4, …, 64 or the length of the cycle.
+    /// is the largest λ of a window of τ consecutive steps, and τ is the length of the cycle or a smaller one of 1, 2, 4, …, 64.
     /// </summary>
     public double SpectralGap => WindowedGap ?? PeriodGap;
 
@@ -86,7 +86,7 @@ public sealed record TopologyReport(
             return this with { WindowedGap = new WindowGap(schedule.Period, cancellation).Find(PeriodGap) };
         MixingMatrix[] steps = [.. schedule.ListFirstRounds(schedule.Mixings).SelectMany(round => round).Take(MixingSchedule.SampledSteps)];
         var isOneGraph = steps.All(w => w == steps[0]);
-        return this with { SampledSteps = steps.Length, WindowedGap = isOneGraph ? null : new WindowGap(steps, cancellation).Find(0) };
+        return this with { SampledSteps = steps.Length, WindowedGap = isOneGraph ? null : new WindowGap(steps, cancellation).Find(null) };
     }
 
     /// <summary>Bytes that all nodes send in a round.</summary>

@@ -2,7 +2,7 @@ namespace Starling.Algorithms.Topology;
 
 /// <summary>
 /// The spectral gap per gossip step of a cycle of graphs. The cycle is cut into consecutive windows of τ steps, and λ_τ is the largest λ of
-/// a window's product. The gap is the largest (1 − λ_τ)/τ for τ = 1, 2, 4, …, 64 and the length of the cycle.
+/// a window's product. The gap is the largest (1 − λ_τ)/τ for τ = P, the length of the cycle, and those of 1, 2, 4, …, 64 below P.
 /// </summary>
 /// <param name="cycle">Doubly stochastic matrices.</param>
 internal sealed class WindowGap(IReadOnlyList<MixingMatrix> cycle, CancellationToken cancellation)
@@ -16,12 +16,13 @@ internal sealed class WindowGap(IReadOnlyList<MixingMatrix> cycle, CancellationT
     private readonly long _entries = cycle.Max(w => w.Entries);
 
     /// <summary>Returns the gap, from 0 to 1. For a large cycle, it is estimated from evenly spaced windows.</summary>
-    /// <param name="known">The gap for the window that is the whole cycle, or 0.</param>
-    public double Find(double known)
+    /// <param name="known">The gap for the window that is the whole cycle, or null to estimate that too.</param>
+    public double Find(double? known)
     {
         // Long windows come first, because their gap lets most searches in short ones stop early.
-        var best = known;
-        for (var length = MixingSchedule.SampledSteps; length >= 1; length /= 2)
+        var lengths = ((int[])[64, 32, 16, 8, 4, 2, 1]).Where(length => length < cycle.Count);
+        var best = known ?? 0;
+        foreach (var length in known is null ? lengths.Prepend(cycle.Count) : lengths)
         {
             if (best * length < 1 && (length == 1 || length * _entries <= MaxWindowSize))
                 best = Math.Max(best, FindForLength(length, best));

@@ -41,7 +41,7 @@ public sealed class WindowGapTests
         var grid = Graphs.Build("grid", _nodes).First;
         MixingMatrix[] cycle = [.. Enumerable.Range(0, 21).Select(step => step % 7 < 3 ? grid : grid.Renumber(random.NextPermutation(Count)))];
 
-        var expected = ((int[])[1, 2, 4, 8, 16, 32, 64, 21]).Max(length => (1 - ListLambdas(length).Max()) / length);
+        var expected = ((int[])[1, 2, 4, 8, 16, 21]).Max(length => (1 - ListLambdas(length).Max()) / length);
 
         Assert.Equal(1, FindGap(cycle) / expected, tolerance: 0.002);
 
@@ -71,7 +71,7 @@ public sealed class WindowGapTests
         var ring = Graphs.Build("ring", nodes);
         var shuffled = ring.First.Renumber(nodes.Key.Stream(Purpose.Topology).NextPermutation(nodes.Count));
 
-        var gap = new WindowGap([shuffled, shuffled], CancellationToken.None).Find(known: 0);
+        var gap = new WindowGap([shuffled, shuffled], CancellationToken.None).Find(known: null);
 
         Assert.Equal(1, gap / TopologyReport.Of(ring).SpectralGap, tolerance: 0.05);
     }
