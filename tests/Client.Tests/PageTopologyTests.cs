@@ -155,6 +155,22 @@ public sealed class PageTopologyTests : IDisposable
         return browser;
     }
 
+    [BrowserFact]
+    public async Task WithoutAGraph_TheCurvesComeFirst_AndTheListSaysWhatEachRunChanged()
+    {
+        await RunAsync("participation: { kind: uniform, count: 2 }", "fedavg");
+        await RunAsync("participation: { kind: uniform, count: 3 }", "fedavg");
+        await using var server = await PageServer.StartAsync(_folder["runs"], 0);
+        await using var browser = await Browser.OpenAsync(server.Url);
+        await browser.ResizeAsync(1440, 900, false);
+        await browser.WaitAsync("document.querySelector('[data-view=clients]') && document.querySelector('#charts canvas')");
+
+        Assert.True((bool?)await browser.EvaluateAsync("document.querySelector('#charts canvas').getBoundingClientRect().bottom < 900"));
+        Assert.Matches(
+            @"participation.count 2\n\d{4}-\d\d-\d\d \d\d:\d\d",
+            (string?)await browser.EvaluateAsync("[...document.querySelectorAll('#runs .changes')].map(cell => cell.textContent).join()"));
+    }
+
     private static async Task<string?> ReadTextAsync(Browser browser, string view) =>
         (string?)await browser.EvaluateAsync($"document.querySelector('[data-view={view}]').textContent");
 

@@ -22,6 +22,12 @@ internal sealed class BestColumn(RunSetup setup)
     /// <exception cref="InputException">It will not.</exception>
     public static void Check(RunSetup setup)
     {
+        if (bool.TryParse(setup.Experiment.Output.Best, out var isOn) && isOn)
+        {
+            var usual = setup.Experiment.HasAccuracy ? Measure.Accuracy : Measure.TestLoss;
+            throw new InputException($"{Key}: write {usual.Column}, or another column of metrics.csv, in place of true.");
+        }
+
         if (setup.Experiment.Output.Best is not null && new BestColumn(setup).FindError() is { } error)
             throw new InputException(error);
     }

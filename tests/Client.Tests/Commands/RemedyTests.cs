@@ -40,6 +40,7 @@ public sealed class RemedyTests : IDisposable
     }
 
     [Theory]
+    [InlineData("output.best=true", "output.best: write test_accuracy, or another column")]
     [InlineData("local.epochs=0.5", "set local.steps instead")]
     [InlineData("algorithm.name=zzzzzz", "pass that file first")]
     public async Task AWrongValue_NamesTheRightOne(string set, string remedy) =>

@@ -90,7 +90,7 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
         (27, _experiment.ListLandscapeMetrics().Length > 0),
         (28, SetsAny("output.best") || _experiment.Topology?.Options[NodeMatching.Option.Name] is NodeMatching.ByNames),
         (29, ClientOrder.FindDataOrder(_experiment) is not null),
-        (29, NodeMatching.MatchesLoosely(_experiment.Topology, setup.NodeNames, setup.Data.ClientNames)),
+        (29, NodeMatching.MatchesLoosely(_experiment.Topology?.Options, setup.NodeNames, setup.Data.ClientNames)),
         (30, setup.IsGossip && !_algorithm.KeepsOptimizer && setup.Local.Optimizer?["keep_state"] is true),
         (30, UsesAny(DPsgd.Entry, ChocoSgd.Entry) && setup.Local is not { Optimizer: null, CountsSteps: false }),
         (31, SetsAny(NodePlacement.Key, "evaluation.per_node") || UsesAny(FixedGraphs.Isolated)),
