@@ -1,6 +1,3 @@
-using System.Runtime.Intrinsics.X86;
-using System.Text;
-
 namespace Starling.Training.TorchModules;
 
 /// <summary>Identifies everything apart from the module itself that can change a bit of a trial's result.</summary>

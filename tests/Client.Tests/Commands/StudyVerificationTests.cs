@@ -1,6 +1,3 @@
-using Starling.Experiments.RunDirectory;
-using Starling.Rounds.Metrics;
-
 namespace Starling.Client.Tests.Commands;
 
 [Integration]

@@ -1,5 +1,4 @@
 using Starling.Client.Remote;
-using Starling.Client.Tests.Remote;
 using Starling.Simulation.Tests.TorchModules;
 using Starling.Training.Data;
 using Starling.Training.Models;

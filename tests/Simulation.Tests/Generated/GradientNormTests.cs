@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Starling.Experiments.Setup.Notes;
 
 namespace Starling.Simulation.Tests.Generated;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Starling.Experiments.Compatibility;
 using Starling.Experiments.Compatibility.Submissions;
 
 namespace Starling.Simulation.Tests.Experiments.Setup;

@@ -1,5 +1,3 @@
-using Starling.Runs.Studies.Records;
-
 namespace Starling.Simulation.Tests.Runs.Studies.Records;
 
 public sealed class NamesakesTests
