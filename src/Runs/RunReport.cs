@@ -131,7 +131,7 @@ internal sealed class RunReport(
         if (last?.TestAccuracy is { } accuracy)
         {
             yield return (NumberFormat.Percent(accuracy, 2), $"final test accuracy{whose}");
-            var best = SiteCoverage.SelectComplete(records).Max(r => r.TestAccuracy);
+            var best = SiteRounds.SelectComplete(records).Max(r => r.TestAccuracy);
             yield return (NumberFormat.Percent(best, 2), $"best test accuracy{whose}");
         }
 

@@ -93,7 +93,7 @@ internal sealed class RunProgress(PlanView plan)
         TestLoss = round.TestLoss ?? TestLoss;
         Accuracy = round.TestAccuracy ?? Accuracy;
         if (round.TestAccuracy is not null)
-            _best = SiteCoverage.SelectComplete([_best ?? round, round]).MaxBy(record => record.TestAccuracy);
+            _best = SiteRounds.SelectComplete([_best ?? round, round]).MaxBy(record => record.TestAccuracy);
     }
 
     // No other extra column has this prefix.

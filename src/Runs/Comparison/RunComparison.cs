@@ -198,7 +198,7 @@ public sealed class RunComparison
     // The best whole percentage, or hundredth of a loss, that every run reached.
     private double? CommonTarget(Measure measure)
     {
-        var runs = Runs.Select(run => SiteCoverage.SelectComplete(run.Records));
+        var runs = Runs.Select(run => SiteRounds.SelectComplete(run.Records));
         if (measure.IsShare)
             return runs.Min(rounds => rounds.Max(r => r.TestAccuracy)) is { } accuracy ? Math.Floor((100 * accuracy) + 1e-9) / 100 : null;
         return runs.Max(rounds => rounds.Min(r => r.TestLoss)) is { } loss ? Math.Ceiling(100 * loss) / 100 : null;

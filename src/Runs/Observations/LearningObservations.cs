@@ -184,9 +184,9 @@ internal static class LearningObservations
     private static Trend? Accuracy(ObservedRun run) => Trend.FromRecords(ListComparable(run), r => r.TestAccuracy);
 
     // If the last evaluation lacks a site, no round says how the test metrics ended.
-    private static IReadOnlyList<RoundRecord> ListComparable(ObservedRun run)
+    private static RoundRecord[] ListComparable(ObservedRun run)
     {
-        var complete = SiteCoverage.SelectComplete(run.Records);
+        var complete = SiteRounds.SelectComplete(run.Records);
         var last = run.Records.LastOrDefault(r => (r.TestAccuracy ?? r.TestLoss) is not null);
         return last?.Round > complete.LastOrDefault()?.Round ? [] : complete;
     }

@@ -5,7 +5,7 @@ namespace Starling.Runs.Studies.Records;
 /// <summary>The columns of metrics.csv that external clients have reported.</summary>
 internal static class SiteColumns
 {
-    public const string CountColumn = "evaluated_clients";
+    public const string CountColumn = SiteRounds.CountColumn;
 
     public const string Personal = "test_personal_";
 

@@ -1,5 +1,3 @@
-using Starling.Reports.Comparison;
-
 namespace Starling.Simulation.Tests.Runs.Studies.Records;
 
 public sealed class SiteCoverageTests : IDisposable
@@ -23,7 +21,7 @@ public sealed class SiteCoverageTests : IDisposable
 
         Assert.Equal((best, round), (row.BestAccuracy, row.RoundsToTarget));
         Assert.Equal(best, ListedRun.From("id", "folder", "complete", run.ExperimentText, curves).Best);
-        Assert.Equal(best, SiteCoverage.SelectComplete(CreateRecords(hasTestSet)).Max(record => record.TestAccuracy));
+        Assert.Equal(best, SiteRounds.SelectComplete(CreateRecords(hasTestSet)).Max(record => record.TestAccuracy));
         Assert.Equal(best, Compare(run, new() { Result = RunResultKind.Best }).Mean);
         Assert.Equal(round, Compare(run, new() { Target = 0.7 }).RoundsToTarget);
         Assert.Equal([round], Compare(run, new() { Measure = Measure.Parse("rounds_to:0.7") }).Results!);
