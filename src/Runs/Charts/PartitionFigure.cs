@@ -2,7 +2,7 @@ namespace Starling.Runs.Charts;
 
 /// <summary>
 /// Draws a partition as a heat map with a column per client and a row per class, below bars for the clients' sample counts. If there are
-/// more clients or classes than pixels, neighbours share a column or row.
+/// more clients or classes than pixels, a column shows the first client of its range, and neighbouring classes share a row.
 /// </summary>
 internal static class PartitionFigure
 {
@@ -14,15 +14,15 @@ internal static class PartitionFigure
     {
         var (clients, classes) = (new Bins(report.Clients, 1000, 1, 36), new Bins(report.Classes, 400, 2, 20));
         var (sizes, counts) = (new double[clients.Count], new double[clients.Count, classes.Count]);
-        for (var client = 0; client < report.Clients; client++)
+        for (var column = 0; column < clients.Count; column++)
         {
-            var (column, share) = (client / clients.Each, report.Client(client));
-            sizes[column] += (double)share.Samples / clients.ItemsIn(column);
+            var share = report.Client(column * clients.Each);
+            sizes[column] = share.Samples;
             foreach (var (label, count) in share.ClassCounts?.Index() ?? [])
-                counts[column, label / classes.Each] += (double)count / clients.ItemsIn(column);
+                counts[column, label / classes.Each] += count;
         }
 
-        var caption = clients.Each == 1 ? "client" : $"client (each column averages {clients.Each} clients)";
+        var caption = clients.Each == 1 ? "client" : $"client (one in every {clients.Each} is shown)";
         var x = new Axis(0, clients.End, clients.Ticks(24), caption);
         var y = new Axis(0, sizes.Max(), [new(0, "0"), new(sizes.Max(), NumberFormat.Count(sizes.Max()))], "samples");
         var bars = new Plot(new(Left, BarTop, clients.Length, BarHeight), x, y);
@@ -78,8 +78,6 @@ internal static class PartitionFigure
         public double Filled => Step < 6 * Drawing.Pixel ? Step : Step - Drawing.Pixel;
 
         public double Length => Count * Step;
-
-        public int ItemsIn(int bin) => Math.Min(Each, items - (bin * Each));
 
         /// <summary>Ticks at round item numbers that are at least a distance apart.</summary>
         public Tick[] Ticks(double distance)

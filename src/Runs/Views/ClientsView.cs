@@ -1,8 +1,11 @@
+using System.Text.Json.Serialization;
+
 namespace Starling.Reports.Views;
 
 /// <summary>A summary of the clients' data, and the clients that did the most work.</summary>
 /// <param name="Labels">
-/// Clients × classes: the fraction of a client's training samples in each class, averaged over the clients of a cell. Null for regression.
+/// Clients × classes: the fraction of a client's training samples in each class. Null for regression. If a row covers several
+/// clients, see <see cref="HasSampledLabels"/>.
 /// </param>
 /// <param name="Samples">
 /// Minimum, median and maximum number of training samples per simulated client, or null if all clients are external.
@@ -14,6 +17,12 @@ public sealed record ClientsView(
     HeatMap? Labels, int[]? Samples, int External, int NeverTookPart, IReadOnlyList<BusyClient> Busiest)
 {
     private const int Listed = 10;
+
+    /// <summary>
+    /// Whether a row of <see cref="Labels"/> covers several clients and shows the first of them. Earlier versions stored their average.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasSampledLabels { get; init; }
 
     /// <summary>The clients of a run.</summary>
     internal static ClientsView FromRun(RunSoFar run)
@@ -27,13 +36,19 @@ public sealed record ClientsView(
             [
                 .. totals.Participants.OrderByDescending(client => BusyClient.StepsOf(client, setup, totals)).ThenBy(client => client)
                     .Take(Listed).Select(client => BusyClient.FromTotals(client, setup, totals, run.Records.Count)),
-            ]);
+            ])
+        {
+            HasSampledLabels = labels?.RowsEach > 1,
+        };
     }
 
     // As `data show` has it, but rounded up to a whole sample.
     private static int FindMedian(int[] sorted) => (int)((sorted[(sorted.Length - 1) / 2] + 1L + sorted[sorted.Length / 2]) / 2);
 
-    /// <summary>Returns the label shares of some clients, one row for each. The row of an external client is empty.</summary>
+    /// <summary>
+    /// Returns the label shares of some clients. A row that covers several shows the first, because an average would hide their skew. The
+    /// row of an external client is empty.
+    /// </summary>
     internal static HeatMap? MapLabels(RunSetup setup, int[] clients)
     {
         var classes = setup.Data.Train.Classes;
@@ -42,14 +57,14 @@ public sealed record ClientsView(
         var sums = new HeatMapSums(clients.Length, classes);
         foreach (var (row, client) in clients.Index())
         {
-            if (client >= setup.ClientsWithData)
+            if (client >= setup.ClientsWithData || row % HeatMap.Each(clients.Length) != 0)
                 continue;
             double samples = Math.Max(1, setup.Data.Partition.Count(client));
             foreach (var (label, count) in setup.Data.ClassCounts(client).Index())
                 sums.Add(row, label, count / samples);
         }
 
-        return sums.MeansOverRows();
+        return sums.Sums();
     }
 }
 

@@ -22,9 +22,8 @@ internal sealed class HeatMapSums(int rows, int columns)
     public HeatMap Means() =>
         HeatMap.FromValues(rows, columns, [.. _sums.Zip(_counts, (sum, count) => count == 0 ? double.NaN : sum / count)]);
 
-    /// <summary>The sum of the entries in each of the table's rows, the mean over the rows of a cell.</summary>
-    public HeatMap MeansOverRows() =>
-        HeatMap.FromValues(rows, columns, [.. _sums.Select((sum, cell) => sum / Size(cell / _width, _rowsEach, rows))]);
+    /// <summary>The sum of the entries that were added to each cell.</summary>
+    public HeatMap Sums() => HeatMap.FromValues(rows, columns, _sums);
 
     /// <summary>The share of the table's entries that were added; cells without any are empty.</summary>
     public HeatMap Shares() => HeatMap.FromValues(rows, columns, [.. _counts.Select((count, cell) => count == 0

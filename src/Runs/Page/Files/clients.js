@@ -42,13 +42,17 @@ function labelsView(run, { data }, member) {
       : "The labels are continuous values, not classes.";
   const map = new HeatMap(data.labels, {
     rows: member, columns: "class", show: value => `${share(value)} of the training samples`,
-    label: `Labels: ${member}s by class; the table below has the shares`,
+    label: `Labels: ${member}s by class; the table below has the shares`, isSampled: data.has_sampled_labels,
   });
+  const each = data.labels.rows_each;
+  const rows = data.has_sampled_labels
+    ? `One in every ${count(each)} ${member}s is shown. `
+    : `Each row is the average of ${count(each)} ${member}s, which hides how much they differ. `;
   const [fewest, median, most] = data.samples;
   const classes = Array.from({ length: map.width }, (_, column) => span("class", ...map.ends("columns", column, column)));
   return [
     map.root,
-    element("p", `Training samples per ${member}: median ${count(median)}, from ${count(fewest)} to ${count(most)}.`),
+    element("p", `${each > 1 ? rows : ""}Training samples per ${member}: median ${count(median)}, from ${count(fewest)} to ${count(most)}.`),
     numbers("Labels", () => table([member, ...classes], Array.from({ length: map.height }, (_, row) =>
       [range(...map.ends("rows", row, row)), ...classes.map((_, column) => cell(map.at(row, column) ?? 0, share))]))),
   ];

@@ -3,7 +3,8 @@
 
 // A table of numbers as coloured cells; 0 is a cell without a number.
 class HeatMap {
-  constructor(map, { rows, columns, show, label, marks }) {
+  constructor(map, { rows, columns, show, label, marks, isSampled = false }) {
+    this.isSampled = isSampled; // whether a row of cells shows only the first row that it covers
     [this.map, this.names, this.show] = [map, { rows, columns }, show];
     [this.width, this.height] = [Math.ceil(map.columns / map.columns_each), Math.ceil(map.rows / map.rows_each)];
     this.cells = Uint8Array.from(atob(map.cells), letter => letter.charCodeAt(0));
@@ -27,7 +28,8 @@ class HeatMap {
   ends(side, from, to) {
     const each = this.map[`${side}_each`];
     const base = this.names[side] === "round" ? 1 : 0;
-    return [from * each + base, Math.min((to + 1) * each, this.map[side]) - 1 + base];
+    const last = side === "rows" && this.isSampled ? to * each : Math.min((to + 1) * each, this.map[side]) - 1;
+    return [from * each + base, last + base];
   }
 
   // Round numbers beside the rows, or below the columns.

@@ -16,6 +16,17 @@ public sealed class PartitionFigureTests
         Assert.Equal(1, shades[^1].Opacity);
     }
 
+    [Fact]
+    public void AColumnForTwoClients_ShowsTheFirst()
+    {
+        int[] clients = [.. Enumerable.Range(0, 2000)];
+
+        var figure = PartitionFigure.Draw(PartitionReportTests.Of(Array.ConvertAll(clients, client => client % 2), clients), "x");
+
+        var cells = Assert.Single(figure.Shapes.OfType<Boxes>().ToArray()[1..^20]).Items;
+        Assert.Equal((1000, 1), (cells.Length, cells.DistinctBy(cell => cell.Y).Count()));
+    }
+
     [Theory]
     [InlineData(1, 1)]
     [InlineData(10, 10)]
