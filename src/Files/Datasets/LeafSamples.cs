@@ -13,7 +13,7 @@ internal sealed class LeafSamples
     public const string Alphabet = "\n !\"&'(),-.0123456789:;>?ABCDEFGHIJKLMNOPQRSTUVWXYZ[]abcdefghijklmnopqrstuvwxyz}";
 
     private readonly OrderedDictionary<string, int> _users = new(StringComparer.Ordinal);
-    private readonly List<float> _numbers = [];
+    private readonly ChunkedFloats _numbers = new();
     private readonly List<byte> _letters = [];
     private readonly List<double> _labels = [];
     private readonly List<string> _texts = [];
@@ -42,7 +42,7 @@ internal sealed class LeafSamples
     public bool IsText => _letters.Count > 0;
 
     /// <summary>Row by row, the numbers of all samples; empty where they are texts.</summary>
-    public float[] Numbers => [.. _numbers];
+    public float[] Numbers => _numbers.ToArray();
 
     /// <summary>Row by row, the characters of all samples, as places in the alphabet; empty where they are numbers.</summary>
     public byte[] Letters => [.. _letters];
