@@ -33,6 +33,9 @@ public sealed class MixingSchedule
     /// <summary>Whether new random graphs are drawn during a run.</summary>
     internal bool IsResampled => !IsFixed && Period.Count == 1;
 
+    /// <summary>Whether every sample of a resampled graph has the same number of edges.</summary>
+    internal bool HasConstantEdgeCount { get; set; }
+
     /// <summary>Whether no node ever receives from another.</summary>
     internal bool IsIsolated => IsFixed && First.Messages == 0;
 
@@ -107,6 +110,7 @@ public sealed class MixingSchedule
             IsFixed = IsFixed,
             Mixings = Mixings,
             MaxSampledGraphs = MaxSampledGraphs,
+            HasConstantEdgeCount = HasConstantEdgeCount,
             Unplaced = this,
             ClientAt = numbers,
             ColumnFault = ColumnFault,

@@ -14,7 +14,7 @@ internal static class RandomGraphs
             if (DegreeFault(degree, count) is { } fault)
                 throw new InputException($"topology.degree is {degree}: {fault}.");
             nodes.Require(edges: (long)count * degree / 2);
-            return nodes.Drawn(o.IntegerOrNull("redraw_every"), random => Regular(count, degree, random));
+            return DrawWithConstantEdgeCount(o, nodes, random => Regular(count, degree, random));
         });
 
     /// <summary>Every pair joined with the same probability (Erdős and Rényi 1959, Gilbert 1959).</summary>
@@ -55,7 +55,7 @@ internal static class RandomGraphs
             if (NeighboursFault(k, count) is { } fault)
                 throw new InputException($"topology.k is {k}: {fault}.");
             nodes.Require(edges: (long)count * k / 2);
-            return nodes.Drawn(o.IntegerOrNull("redraw_every"), random => Rewired(count, k, o.Number("p"), random));
+            return DrawWithConstantEdgeCount(o, nodes, random => Rewired(count, k, o.Number("p"), random));
         });
 
     private static Option Redraw =>
@@ -66,6 +66,14 @@ internal static class RandomGraphs
             Required = false,
             DefaultText = "never",
         };
+
+    private static MixingSchedule DrawWithConstantEdgeCount(
+        OptionValues options, Nodes nodes, Func<RandomStream, IEnumerable<(int A, int B)>> draw)
+    {
+        var schedule = nodes.Drawn(options.IntegerOrNull("redraw_every"), draw);
+        schedule.HasConstantEdgeCount = true;
+        return schedule;
+    }
 
     private static string? DegreeFault(long degree, long nodes) => degree < nodes && degree * nodes % 2 == 0 ? null
         : $"no graph of {nodes} nodes has degree {degree}; the degree must be less than {nodes}, and degree times nodes must be even";

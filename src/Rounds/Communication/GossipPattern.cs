@@ -41,8 +41,8 @@ internal sealed class GossipPattern(RunSetup setup) : CommunicationPattern(setup
 
     public override int? FindPeriod(DryRun lengths)
     {
-        var isRedrawn = Setup.Mixing is { IsFixed: false, Period.Count: 1 };
-        return Setup.Participation is FullParticipation && !HasOfflineNodes && !isRedrawn ? Setup.Mixing!.Period.Count : null;
+        var hasRandomSize = Setup.Mixing is { IsResampled: true, HasConstantEdgeCount: false };
+        return Setup.Participation is FullParticipation && !HasOfflineNodes && !hasRandomSize ? Setup.Mixing!.Period.Count : null;
     }
 
     private static long CountSenders(Wave wave, int node) => wave.Inbound(node).Count(edge => edge.From != node);

@@ -2,7 +2,7 @@ namespace Starling.Reports.Planning;
 
 /// <summary>The disk space that a run needs, in bytes. It excludes the copy of the data and files with one line per round.</summary>
 /// <param name="Models">The final model. For a decentralised run, the models of all nodes and their mean.</param>
-/// <param name="States">A checkpoint after every client has taken part. It is deleted when the run ends.</param>
+/// <param name="States">A checkpoint after every client has taken part. Only a study deletes it when the run ends.</param>
 /// <param name="Trajectory">The parameters after every round if <c>output.trajectory</c> is set; otherwise 0.</param>
 /// <param name="Evaluation">
 /// The results of all evaluated rounds for <c>evaluation.metrics</c>, <c>per_client</c> and <c>personalised</c>, or 0 if none of these is

@@ -117,7 +117,8 @@ internal sealed record DurationPlan(
     private static long EstimateCheckpoints(RunSetup setup, RunPlan plan, double participants, int rounds, double seconds)
     {
         var schedule = new CheckpointSchedule(setup, TimeProvider.System);
-        var roundsEach = Math.Clamp(Math.Ceiling(schedule.EstimateInterval(plan.Disk.States) * rounds / seconds), 1, rounds);
+        var interval = schedule.EstimateInterval(ResourcePlan.EstimateCheckpoint(setup, plan));
+        var roundsEach = Math.Clamp(Math.Ceiling(interval * rounds / seconds), 1, rounds);
         var count = Math.Min(rounds, Math.Ceiling(rounds / roundsEach) + (schedule.SavesFirstRound ? 1 : 0));
         var changed = Math.Min(setup.Clients, participants * rounds / count);
         return (long)(count * (plan.Memory.ServerState + (changed * plan.Memory.ClientState)));

@@ -51,14 +51,15 @@ internal static class PlanRows
         var pattern = CommunicationPattern.Create(setup);
         foreach (var row in pattern.DescribeCost(plan.Prediction.Total, Format))
             yield return row;
-        var states = $"{NumberFormat.Bytes(memory.ServerState)} of server state, {Clients(memory)}";
+        var clientStates = Clients(memory, ResourcePlan.EstimateClientStates(setup, plan));
+        var states = $"{NumberFormat.Bytes(memory.ServerState)} of server state, {clientStates}";
         yield return ("memory", $"{NumberFormat.Bytes(memory.Data)} of data, {states}");
         var resources = ResourcePlan.Estimate(setup, plan);
         yield return ("peak", resources.DescribePeak());
-        yield return ("disk", Disk(plan.Disk));
+        yield return ("disk", Disk(plan.Disk, resources.CheckpointBytes));
         if (!setup.HasExternalClients)
             yield return ("run", resources.DescribeCheckpoints(setup.Experiment.Rounds));
-        yield return ("server", resources.DescribeWrites(setup, plan.Disk));
+        yield return ("server", resources.DescribeWrites(setup));
         yield return ("kernels", $"{setup.Kernels}");
         foreach (var row in plan.Time is { } time ? TimeRows.Create(time, setup) : pattern.DescribeRounds(null, Format))
             yield return row;
@@ -153,12 +154,12 @@ internal static class PlanRows
         _ => $"{steps.Min} to {steps.Max} local steps (mean {Number(steps.Mean)})",
     };
 
-    private static string Disk(DiskPlan disk) =>
-        $"{NumberFormat.Bytes(disk.Models)} of models, {NumberFormat.Bytes(disk.States)} of state during the run"
+    private static string Disk(DiskPlan disk, long checkpoint) =>
+        $"{NumberFormat.Bytes(disk.Models)} of models, {NumberFormat.Bytes(checkpoint)} for the checkpoint"
         + (disk.Trajectory == 0 ? "" : $", {NumberFormat.Bytes(disk.Trajectory)} for output.trajectory")
         + (disk.Evaluation == 0 ? "" : $", about {NumberFormat.Bytes(disk.Evaluation)} of evaluation results");
 
-    private static string Clients(MemoryPlan memory) => memory.ClientState == 0
+    private static string Clients(MemoryPlan memory, long states) => memory.ClientState == 0
         ? "no client state"
-        : $"{NumberFormat.Bytes(memory.ClientStates)} of client states ({NumberFormat.Bytes(memory.ClientState)} each)";
+        : $"{NumberFormat.Bytes(states)} of client states ({NumberFormat.Bytes(memory.ClientState)} each)";
 }

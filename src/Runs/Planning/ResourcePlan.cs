@@ -14,6 +14,16 @@ internal sealed record ResourcePlan(long Peak, long Spilled, long StatesPerRound
     /// <summary>The time between checkpoints of that size, unless a round takes longer.</summary>
     public double CheckpointSeconds { get; private init; }
 
+    /// <summary>Returns the bytes of the states of those simulated clients that can take part within the run's rounds.</summary>
+    public static long EstimateClientStates(RunSetup setup, RunPlan plan)
+    {
+        var updates = Math.Round(CountParticipants(setup, plan) * setup.Experiment.Rounds, 6);
+        return (long)Math.Min(setup.SimulatedClients, Math.Ceiling(updates)) * plan.Memory.ClientState;
+    }
+
+    /// <summary>Returns the bytes of the run's largest checkpoint.</summary>
+    public static long EstimateCheckpoint(RunSetup setup, RunPlan plan) => plan.Memory.ServerState + EstimateClientStates(setup, plan);
+
     public static ResourcePlan Estimate(RunSetup setup, RunPlan plan)
     {
         var estimate = new MemoryEstimate(setup, plan.Memory.ServerState, plan.Memory.ClientState);
@@ -22,17 +32,16 @@ internal sealed record ResourcePlan(long Peak, long Spilled, long StatesPerRound
         var inbox = message * (plan.Topology?.MaxDegree ?? 0);
         var working = estimate.EstimateWorking(setup.Experiment.Parallelism ?? 1) + (threads * inbox);
 
-        var selected = double.IsNaN(plan.Participants) ? setup.Clients : plan.Participants;
-        var participants = selected * setup.SimulatedClients / setup.Clients;
-        var owners = Math.Min(setup.SimulatedClients, participants * setup.Experiment.Rounds);
+        var participants = CountParticipants(setup, plan);
         var changed = (long)(participants * plan.Memory.ClientState);
-        var cached = (long)((owners * plan.Memory.ClientState) + changed + (participants * message));
+        var cached = EstimateClientStates(setup, plan) + changed + (long)(participants * message);
         var room = setup.IsOnHost ? Math.Clamp(MemoryBudget.Target - working, 0, setup.CacheBytes) : setup.CacheBytes;
         var resident = Math.Min(cached, room);
+        var checkpoint = EstimateCheckpoint(setup, plan);
         return new(working + (setup.IsOnHost ? resident : 0), cached - resident, plan.Memory.ServerState + changed)
         {
-            CheckpointBytes = plan.Disk.States,
-            CheckpointSeconds = new CheckpointSchedule(setup, TimeProvider.System).EstimateInterval(plan.Disk.States),
+            CheckpointBytes = checkpoint,
+            CheckpointSeconds = new CheckpointSchedule(setup, TimeProvider.System).EstimateInterval(checkpoint),
         };
     }
 
@@ -52,7 +61,14 @@ internal sealed record ResourcePlan(long Peak, long Spilled, long StatesPerRound
             : $"{each} every {Duration(CheckpointSeconds)}, {Bytes(3600.0 * CheckpointBytes / CheckpointSeconds)} per hour";
     }
 
-    public string DescribeWrites(RunSetup setup, DiskPlan disk) => new CommitPolicy().ChooseMode(setup) == CommitMode.Deferred
-        ? $"{Bytes(StatesPerRound)} of states change per round; a commit of several rounds writes at most {Bytes(disk.States)}"
+    public string DescribeWrites(RunSetup setup) => new CommitPolicy().ChooseMode(setup) == CommitMode.Deferred
+        ? $"{Bytes(StatesPerRound)} of states change per round; a commit of several rounds writes at most {Bytes(CheckpointBytes)}"
         : $"writes {Bytes(StatesPerRound)} of states per round";
+
+    // The simulated participants of a round.
+    private static double CountParticipants(RunSetup setup, RunPlan plan)
+    {
+        var selected = double.IsNaN(plan.Participants) ? setup.Clients : plan.Participants;
+        return selected * setup.SimulatedClients / setup.Clients;
+    }
 }

@@ -70,6 +70,36 @@ public class RunPlanTests
         Assert.Equal(Digits.Clients * memory.ClientState, memory.ClientStates);
     }
 
+    // Five rounds of two clients reach ten of the 100, each with a state of 2,608 bytes. The server has 5.2 kB.
+    [Fact]
+    public void TheRows_CountOnlyTheStatesOfClientsThatCanTakePart()
+    {
+        var setup = ExperimentSetup.Load(
+            Digits.Of("fedspeed", "data.clients=100", "data.partition={ kind: iid }", "participation={ kind: uniform, count: 2 }"));
+        var plan = RunPlan.Of(setup);
+
+        var rows = PlanRows.Create(setup, plan).ToLookup(row => row.Name, row => row.Text);
+
+        Assert.Contains("26.1 kB of client states", rows["memory"].Single());
+        Assert.Contains("31.3 kB for the checkpoint", rows["disk"].Single());
+        Assert.Contains("up to 31.3 kB", rows["run"].Single());
+        Assert.Equal(100 * plan.Memory.ClientState, plan.Memory.ClientStates);
+    }
+
+    [Theory]
+    [InlineData("random-regular, degree: 4", true)]
+    [InlineData("small-world, k: 4, p: 0.9, placement: random", true)]
+    [InlineData("erdos-renyi, p: 0.5", false)]
+    public void OfRedrawnGraphsWithEquallyManyEdges_OneIsCounted(string graph, bool isCountedOnce)
+    {
+        var setup = ExperimentSetup.Load(Digits.Of("dfedavg", "rounds=30", $"topology={{ kind: {graph}, redraw_every: 1 }}"));
+
+        var messages = Enumerable.Range(1, 30).Sum(round => setup.Mixing!.At(round, 0).Messages);
+
+        Assert.Equal(messages * Dense, RunPlan.Of(setup).TotalUp);
+        Assert.Equal(isCountedOnce, setup.Mixing!.HasConstantEdgeCount);
+    }
+
     [Fact]
     public void Participants_OfProbabilities_AreTheirSum()
     {
