@@ -1,3 +1,5 @@
+using Starling.Runs.Studies.Records;
+
 namespace Starling.Client.Tests.Commands;
 
 [Integration]
@@ -24,7 +26,9 @@ public sealed class StudyVerificationTests : IDisposable
         var run = new RunFolder(rows[0].RunFolders[0]);
         (Manifest.Read(run.Manifest) with { KernelSignature = new("other", null) }).Write(run.Manifest);
         RoundRecord[] rounds = [.. MetricsCsv.Read(run.Metrics).Select(round => round with { TrainLoss = 9 })];
+        var recorded = StudiedRun.HashMetrics(run.Metrics);
         new MetricsCsv(run.Metrics, rounds).Dispose();
+        _folder.Write("study/study.json", File.ReadAllText(_folder["study/study.json"]).Replace(recorded, StudiedRun.HashMetrics(run.Metrics)));
 
         foreach (var path in (string[])[run.Path, _folder["study"]])
         {

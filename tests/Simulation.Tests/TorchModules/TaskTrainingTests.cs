@@ -43,7 +43,7 @@ public sealed class TaskTrainingTests : IDisposable
     {
         var experiment = Parse(
             TestTask.CreateCatalogue(samples: 300), "data.partition={ kind: dirichlet, alpha: 0.1 }", "data.test_fraction=0.5",
-            "evaluation={ per_client: true, metrics: [gradient_norm, sharpness] }");
+            "evaluation={ per_client: true, metrics: [gradient_norm, sharpness], objective: samples }");
 
         var run = experiment.Run();
 

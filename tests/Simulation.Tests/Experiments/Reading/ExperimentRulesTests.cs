@@ -30,8 +30,8 @@ public sealed class ExperimentRulesTests
     [InlineData("compression.down={ kind: rand_k, k: 4, unbiased: true }", "compression.down.unbiased: downlink compression needs a contractive compressor, but this setting scales by d/k, which makes the error grow; use false")]
     [InlineData("compression.up={ kind: top_k, k: 4, unbiased: true }", "compression.up.unbiased: not a key of top_k (it belongs to rand_k); keys of top_k: kind, k, fraction, tensors, error_feedback")]
     [InlineData("model.loss=half_squared_error", "model.loss: half_squared_error needs regression targets, but data.source: digits has class labels; use cross_entropy")]
-    [InlineData("evaluation.metrics=[f1, recal]", "evaluation.metrics[1]: 'recal' is unknown (did you mean recall?); allowed: precision, recall, f1, auc, rmse, mae, r2, perplexity, balanced_accuracy, upload_norm, compression_error, gradient_norm, sharpness")]
-    [InlineData("evaluation.metrics=f1", "evaluation.metrics: 'f1' is not allowed; allowed: a list of precision, recall, f1, auc, rmse, mae, r2, perplexity, balanced_accuracy, upload_norm, compression_error, gradient_norm, sharpness")]
+    [InlineData("evaluation.metrics=[f1, recal]", "evaluation.metrics[1]: 'recal' is unknown (did you mean recall?); allowed: precision, recall, f1, auc, rmse, mae, r2, perplexity, balanced_accuracy, upload_norm, compression_error, gradient_norm, sharpness, gradient_dissimilarity")]
+    [InlineData("evaluation.metrics=f1", "evaluation.metrics: 'f1' is not allowed; allowed: a list of precision, recall, f1, auc, rmse, mae, r2, perplexity, balanced_accuracy, upload_norm, compression_error, gradient_norm, sharpness, gradient_dissimilarity")]
     [InlineData("evaluation.metrics=[mae, f1]", "evaluation.metrics: mae is a regression metric, but the loss is for classification; allowed: precision, recall, f1, auc, perplexity, balanced_accuracy")]
     public void RulesBetweenKeys_NameTheKeyAndTheRemedy(string set, string fault) =>
         Assert.EndsWith(": " + fault, Assert.Single(FaultsOf(set)));
