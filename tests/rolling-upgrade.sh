@@ -73,7 +73,7 @@ reach() {
 }
 
 # Each experiment must outlast both upgrades. FedAdam's rounds are the shortest, because its clients store no state.
-declare -A total=([scaffold]=12000 [fedadam]=36000 [dfedsam]=6000)
+declare -A total=([scaffold]=12000 [fedadam]=36000 [dfedsam]=12000)
 for algorithm in "scaffold" "fedadam" "dfedsam"; do
   cat >"$folder/$algorithm.yaml" <<EOF
 seed: 7

@@ -8,16 +8,15 @@ public static class Mixing
 
     /// <summary>Σ_l w_il z_l, added up in ascending order of senders.</summary>
     /// <param name="inbox">What a node received, its own message included; at least one message.</param>
-    /// <param name="vector">The vector z_l in a message, shape (d).</param>
+    /// <param name="vector">Returns the vector z_l in a message, shape (d). It must not change or keep the message.</param>
     public static Vector Average<TMessage>(IReadOnlyList<Inbound<TMessage>> inbox, Func<TMessage, Vector> vector)
     {
-        var vectors = new VectorStorage[inbox.Count];
-        var weights = new float[inbox.Count];
-        for (var i = 0; i < weights.Length; i++)
-            (vectors[i], weights[i]) = (vector(inbox[i].Message).Storage, inbox[i].Weight);
-        var mean = vector(inbox[0].Message).Empty();
-        mean.Storage.WeightedSum(weights, vectors);
-        return mean;
+        if (inbox is LazyInbox<TMessage> shared)
+            return shared.Average(vector);
+        var terms = new Vector[inbox.Count];
+        for (var i = 0; i < terms.Length; i++)
+            terms[i] = vector(inbox[i].Message);
+        return SharedInbox.SumWeighted(inbox, terms);
     }
 
     /// <summary>Like <see cref="Average"/>, but preserves the sum over all nodes even if some are absent from a directed graph.</summary>

@@ -86,9 +86,9 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
     public override MixReply Mix(object row, IReadOnlyList<Inbound<WireBuffer>> inbox, IObjective f, NodeTask task) =>
         Guard(task, f, (ctx, scope) =>
     {
-        var decoded = new Inbound<TMessage>[inbox.Count];
-        for (var i = 0; i < decoded.Length; i++)
-            decoded[i] = new(inbox[i].From, inbox[i].Weight, _messages.Decode(inbox[i].Message, X0));
+        IReadOnlyList<Inbound<TMessage>> decoded = inbox is SharedInbox shared
+            ? new LazyInbox<TMessage>(shared, () => scope.RunInside(() => Decode(inbox)), message => (TMessage)message)
+            : Decode(inbox);
         var before = (NodeRow<TNode>)row;
         Slots.Load(before.Slots, ctx);
         var state = _algorithm.Mix(before.State, decoded, PartedObjective.Wrap(f, ctx), ctx);
@@ -98,6 +98,16 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         var next = _nodes.Keep(new(state, slots), scope);
         return new MixReply(next, task.Phase == Phases - 1 && !task.IsEvent ? _nodes.Digest(next) : []);
     });
+
+    internal override SharedInbox? ShareInbox(Inbound<WireBuffer>[] messages) => SharedInbox.Create(messages, _messages, X0);
+
+    private Inbound<TMessage>[] Decode(IReadOnlyList<Inbound<WireBuffer>> inbox)
+    {
+        var decoded = new Inbound<TMessage>[inbox.Count];
+        for (var i = 0; i < decoded.Length; i++)
+            decoded[i] = new(inbox[i].From, inbox[i].Weight, _messages.Decode(inbox[i].Message, X0));
+        return decoded;
+    }
 
     private object RequireFinite(object leaf, string what, LocalContext ctx) =>
         Packet.IsFinite(leaf) ? leaf : throw new DivergedException(what, ctx.Client, ctx.Round, ctx.KnownStep, Remedy(ctx.Round));

@@ -66,6 +66,9 @@ public abstract class GossipRuntime : AlgorithmRuntime
     /// <exception cref="DivergedException">A loss, or the result of local steps after mixing, is not finite.</exception>
     public abstract MixReply Mix(object row, IReadOnlyList<Inbound<WireBuffer>> inbox, IObjective f, NodeTask task);
 
+    /// <summary>Returns an inbox that all nodes can pass to <see cref="Mix"/>, or null if sharing it would save nothing.</summary>
+    internal abstract SharedInbox? ShareInbox(Inbound<WireBuffer>[] messages);
+
     /// <summary>Returns x, followed by what the node's slots hold of the model.</summary>
     private protected Vector Joined(Vector x, float[] own) => own is [] ? x : Settings.Problem.Parts!.Placed([.. x.ToArray(), .. own]);
 

@@ -21,6 +21,8 @@ internal sealed class MixingBuffers<TNode, TMessage>(IGossipAlgorithm<TNode, TMe
         var total = inbox.Sum(WeightOf);
         if (!ctx.Buffers!.AreFrozen && total > 0)
             ctx.Buffers.Receive(averaged.Round(j => inbox.Sum(l => WeightOf(l) * l.Message.Buffers[j]) / total));  // s_i ← Σ w_il s_l
+        if (inbox is LazyInbox<WithBuffers<TMessage>> shared)
+            return inner.Mix(node, shared.SelectPart(message => message.Value), f, ctx);
         return inner.Mix(node, [.. inbox.Select(l => new Inbound<TMessage>(l.From, l.Weight, l.Message.Value))], f, ctx);
     }
 

@@ -64,4 +64,19 @@ public sealed class VectorScope : IDisposable
     internal bool Holds(Vector vector) => _vectors.Contains(vector);
 
     internal static void Register(Vector vector) => _current?._vectors.Add(vector);
+
+    /// <summary>Runs a function whose new vectors belong to this scope, even if an inner one is open.</summary>
+    internal T RunInside<T>(Func<T> create)
+    {
+        var inner = _current;
+        _current = this;
+        try
+        {
+            return create();
+        }
+        finally
+        {
+            _current = inner;
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Starling.Rounds.Communication;
 
 /// <summary>Who sends to whom in a decentralised round. Thread-safe.</summary>
@@ -99,6 +101,17 @@ internal sealed class Wave(int round, int[] nodes, Func<int, NodeTask> task, Fun
 
     /// <summary>The senders whose messages a node mixes, in ascending order and including the node itself.</summary>
     public IReadOnlyList<Edge> Inbound(int node) => inbound(node);
+
+    /// <summary>Returns the edges that every node mixes if they are the same and come from all nodes, and otherwise null.</summary>
+    public Edge[]? FindCommonRow()
+    {
+        if (nodes.Length < 3 || inbound(nodes[0]) is not Edge[] first || first.Length != nodes.Length)
+            return null;
+        return Array.TrueForAll(nodes, node => inbound(node) is Edge[] row && HaveSameBits(row, first)) ? first : null;
+
+        static bool HaveSameBits(Span<Edge> one, Span<Edge> other) =>
+            MemoryMarshal.AsBytes(one).SequenceEqual(MemoryMarshal.AsBytes(other));
+    }
 
     /// <summary>The other nodes that receive a node's message, in ascending order.</summary>
     public IEnumerable<int> Receivers(int node) => _receivers.Value[node];

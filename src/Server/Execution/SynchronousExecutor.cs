@@ -1,9 +1,10 @@
 namespace Starling.Server.Execution;
 
-/// <summary>Runs the clients of a synchronous round as one assignment per silo where that is possible, and otherwise as grains.</summary>
+/// <summary>Runs the clients or nodes of a synchronous round in batches where that is possible, and otherwise as grains.</summary>
 internal sealed class SynchronousExecutor(LoadedExperiment experiment, AggregatorContext context) : ClusterExecutor(experiment, context)
 {
     private readonly GrainRounds _grains = new(experiment, context);
+    private readonly HomeNodeRounds _homeNodes = new(experiment, context);
     private AssignedRounds? _assignments;
 
     public override async ValueTask<RoundWork> Execute(RoundTask task, CancellationToken cancellation)
@@ -16,9 +17,7 @@ internal sealed class SynchronousExecutor(LoadedExperiment experiment, Aggregato
 
         var message = task.Broadcast is { } broadcast ? BroadcastMessage.From(broadcast) : null;
         var participants = Array.ConvertAll(task.Clients, ParticipantOf);
-        var (blocks, dropped, dropouts) = AssignedRounds.AreUsed(Setup, Context.Silo)
-            ? await Assign(message!, participants, cancellation)
-            : await Context.InTurn(() => _grains.Run(task.Round, message, participants, task.Plan?.Absent ?? [], cancellation));
+        var (blocks, dropped, dropouts) = await RunClients(task, message, participants, cancellation);
         var sum = BlockSums.Total(Setup, blocks, Context.Silo.ReplyFiles);
         return Completed(blocks.SelectMany(block => block.Results), sum, dropped) with { Dropouts = dropouts };
     }
@@ -26,6 +25,16 @@ internal sealed class SynchronousExecutor(LoadedExperiment experiment, Aggregato
     public override Task Check() => _grains.Check();
 
     public override Task Receive(BlockResult result) => _grains.Receive(result);
+
+    private Task<RoundResults> RunClients(
+        RoundTask task, BroadcastMessage? message, Participant[] participants, CancellationToken cancellation)
+    {
+        if (AssignedRounds.AreUsed(Setup, Context.Silo))
+            return Assign(message!, participants, cancellation);
+        if (_homeNodes.AreUsed())
+            return _homeNodes.Run(task, participants, cancellation);
+        return Context.InTurn(() => _grains.Run(task.Round, message, participants, task.Plan?.Absent ?? [], cancellation));
+    }
 
     private async Task<RoundResults> Assign(BroadcastMessage message, Participant[] participants, CancellationToken cancellation)
     {

@@ -37,6 +37,10 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
         if (!await base.IsAt(round) || Request is not { } order)
             return false;
 
+        // While messages keep arriving, the missing ones are probably on their way, and repeating them would double the load.
+        if (_mailbox.TakeProgress())
+            return true;
+
         // Messages that arrived before this activation are lost; ask their senders to repeat them.
         foreach (var (phase, from) in _mailbox.Missing())
             await GrainFactory.Node(round, from).Repeat(round, phase, order.Who.Client);
@@ -105,8 +109,20 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
             : GrainFactory.GetGrain<IRelayGrain>(group.Key).Relay(message, [.. group])));
     }
 
-    private Task Deliver(NeighbourMessage message, IEnumerable<int> receivers) =>
-        Task.WhenAll(receivers.Select(node => GrainFactory.Node(message.At, node).Receive(message)));
+    private Task Deliver(NeighbourMessage message, IEnumerable<int> receivers) => NodeDelivery.Send(GrainFactory, message, receivers);
+}
+
+/// <summary>Sends a node's message to other node grains.</summary>
+internal static class NodeDelivery
+{
+    // With all calls at once, a dense graph would fill the silo's queues ahead of the API and the timers.
+    private const int MaxCallsInFlight = 4;
+
+    public static async Task Send(IGrainFactory grains, NeighbourMessage message, IEnumerable<int> receivers)
+    {
+        foreach (var nodes in receivers.Chunk(MaxCallsInFlight))
+            await Task.WhenAll(nodes.Select(node => grains.Node(message.At, node).Receive(message)));
+    }
 }
 
 /// <summary>The messages that a node has received in the current round. Use it only within the turns of one grain.</summary>
@@ -116,6 +132,10 @@ internal sealed class Mailbox
     private RoundAddress? _round;
     private (TaskCompletionSource Filled, int Phase, int[] From)? _waiting;
 
+    // How many of the awaited senders, from the first on, have a message here.
+    private int _arrived;
+    private int _countAtLastCheck;
+
     /// <summary>Stores a message. Messages from an earlier round or attempt are discarded.</summary>
     public void Put(NeighbourMessage message)
     {
@@ -124,6 +144,14 @@ internal sealed class Mailbox
         _messages[(message.Phase, message.From)] = message;
         if (_waiting is var (filled, phase, from) && HasAll(phase, from))
             filled.TrySetResult();
+    }
+
+    /// <summary>Returns whether a new message has arrived since the last call.</summary>
+    public bool TakeProgress()
+    {
+        var hasNew = _messages.Count > _countAtLastCheck;
+        _countAtLastCheck = _messages.Count;
+        return hasNew;
     }
 
     /// <summary>The messages that <see cref="Take"/> is waiting for.</summary>
@@ -139,6 +167,7 @@ internal sealed class Mailbox
             throw new OperationCanceledException();
         var waiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _waiting = (waiting, phase, from);
+        _arrived = 0;
         if (HasAll(phase, from))
             waiting.SetResult();
         await waiting.Task;
@@ -154,10 +183,16 @@ internal sealed class Mailbox
             return false;
         _round = round;
         _messages.Clear();
+        _countAtLastCheck = 0;
         _waiting?.Filled.TrySetCanceled();
         _waiting = null;
         return true;
     }
 
-    private bool HasAll(int phase, int[] from) => Array.TrueForAll(from, sender => _messages.ContainsKey((phase, sender)));
+    private bool HasAll(int phase, int[] from)
+    {
+        while (_arrived < from.Length && _messages.ContainsKey((phase, from[_arrived])))
+            _arrived++;
+        return _arrived == from.Length;
+    }
 }

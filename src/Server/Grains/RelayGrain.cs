@@ -8,7 +8,7 @@ internal sealed class RelayGrain(SiloResources silo) : Grain, IRelayGrain
     {
         await silo.Transfers.Open(message.Content);
         var shared = message with { LocalReaders = receivers.Length };
-        await Task.WhenAll(receivers.Select(node => GrainFactory.Node(message.At, node).Receive(shared)));
+        await NodeDelivery.Send(GrainFactory, shared, receivers);
     }
 
     public Task SkipReader(NeighbourMessage message) => Task.Run(() =>

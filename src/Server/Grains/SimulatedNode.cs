@@ -44,15 +44,9 @@ internal sealed class SimulatedNode(
     public Task<ClientResult> Finish() => RunStep(int.MaxValue, (state, _) =>
     {
         _progress.Discard();
-        experiment.States.Add(order, state, batch: null);
-        var model = order.WantsModel && experiment.KeepsNodeModels ? Payload.From(_setup.Gossip.Model(state.Value)) : null;
         var digest = _digest.Length > 0 ? _digest : _setup.Gossip.Rows.Digest(state.Value);
-        return new ClientResult(order.At, _node, _samples, model, 0, 0, digest, null)
-        {
-            Holder = order.Who.IsDeferred ? holders.Here : null,
-            Gradients = _gradients,
-            Logged = LoggedMean.ConvertAll(_log.ComputeMeans()),
-        };
+        var reply = new RoundReply(_node, 0, 0, digest, null) { Gradients = _gradients, Logged = _log.ComputeMeans() };
+        return FinishedNodes.SaveState(experiment, holders, order, state, reply);
     });
 
     public void Dispose() => _progress.Discard();

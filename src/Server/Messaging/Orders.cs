@@ -74,11 +74,15 @@ internal sealed record BlockRequest(
     [property: Id(5)] double DeadlineSeconds,
     [property: Id(6)] int[] Absent)
 {
+    /// <summary>Whether the results of a round's nodes must include their parameters.</summary>
+    public static bool NeedsModels(Experiment experiment, int round) =>
+        experiment.Output.Trajectory || RoundEvaluation.IsDue(experiment, round);
+
     /// <summary>Creates the requests of a round, one for each block that has participants, without the broadcast.</summary>
     public static BlockRequest[] Split(RunSetup setup, RoundAddress at, Participant[] participants, int[] absent)
     {
         var (blocks, experiment) = (new Blocks(setup.Clients), setup.Experiment);
-        var wantsModels = experiment.Output.Trajectory || RoundEvaluation.IsDue(experiment, at.Round);
+        var wantsModels = NeedsModels(experiment, at.Round);
         return
         [
             .. participants.GroupBy(who => blocks.Of(who.Client)).Select(block =>

@@ -56,6 +56,9 @@ internal sealed record SiloResources(
 /// <param name="UsesClientGrains">Whether every simulated client runs as its own grain, even where assignments could be used.</param>
 internal sealed record ExecutionOptions(bool UsesClientGrains)
 {
+    /// <summary>Whether every simulated node runs as its own grain, even where batches could be used.</summary>
+    public bool UsesNodeGrains { get; init; } = UsesClientGrains;
+
     /// <summary>An evaluation that takes less time on the home silo is not worth a message with the model.</summary>
     public double MinSharedEvaluationSeconds { get; init; } = 0.03;
 }

@@ -244,6 +244,7 @@ public sealed class GrainCallTests : IDisposable
     private Task<TestSilo> Start() => TestSilo.Start(_folder.Path, silo =>
     {
         EarlierSilo.AddTo(silo);
+        silo.Services.AddSingleton(new ExecutionOptions(UsesClientGrains: false) { UsesNodeGrains = true });
         silo.Services.AddSingleton(_log);
         silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
     });

@@ -8,6 +8,7 @@ namespace Starling.Server.Tests.Grains;
 public sealed class SpreadRunsTests : IAsyncLifetime, IDisposable
 {
     private const int Endless = 1_000_000;
+    private readonly ExecutionOptions _nodeGrains = new(UsesClientGrains: false) { UsesNodeGrains = true };
     private readonly TempFolder _folder = new();
     private readonly CallLog _log = new();
     private readonly List<BrokenMachine> _machines = [];
@@ -110,7 +111,7 @@ public sealed class SpreadRunsTests : IAsyncLifetime, IDisposable
 
     private TestSilo[] FindSilosOf(string id) => Array.FindAll(_silos, silo => silo.Resources.Experiments.Ids.Contains(id));
 
-    private void Configure(ISiloBuilder silo) => silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log).AddSingleton(provider =>
+    private void Configure(ISiloBuilder silo) => silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log).AddSingleton(_nodeGrains).AddSingleton(provider =>
     {
         var name = $"machine-{_machines.Count}";
         _machines.Add(new(provider.GetRequiredService<IRecordStore>()));

@@ -129,6 +129,7 @@ public sealed class TransferTests : IAsyncLifetime
     private void WithSmallMessages(ISiloBuilder silo)
     {
         silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
+        silo.Services.AddSingleton(new ExecutionOptions(UsesClientGrains: false) { UsesNodeGrains = true });
         silo.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<Transfers>(provider, Piece));
     }
 }

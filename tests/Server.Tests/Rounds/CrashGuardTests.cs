@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Starling.Server.Tests.Rounds;
@@ -87,7 +88,7 @@ public sealed class CrashGuardTests
         server.Calls.Drops = call => call.Result?.At.Experiment == "long";
         server.Add("long", _nodes, CrashingSilo.Suspect);
         server.Add("healthy", _small);
-        await server.Start();
+        await server.Start(UseNodeGrains);
         await server.WaitForMessage("healthy", "experiment long is running alone");
         await Wait.Until(() => server.Store.ReadLosses("long").Silo == server.Silo.Resources.Cluster.Here, "the trial begins");
 
@@ -96,7 +97,7 @@ public sealed class CrashGuardTests
         Assert.Equal(ExperimentPhase.Complete, (await server.Silo.End("healthy")).Phase);
         await server.Silo.DisposeAsync();
         await Wait.Until(() => server.Store.ReadLosses("long").Silo is null, "the stop is recorded");
-        await server.Start();
+        await server.Start(UseNodeGrains);
         var losses = server.Store.ReadLosses("long");
         Assert.Equal((2, TrialStage.Suspended), (losses.Count, losses.Trial));
         Assert.Equal(TrialStage.Unlimited, losses.AddLoss(1).Trial);
@@ -111,7 +112,7 @@ public sealed class CrashGuardTests
         server.Calls.Drops = call => call.Result is not null;
         server.Add("running", _nodes);
         server.Add("suspect", _nodes, LossRecord.Empty.AddLoss(1) with { Count = 2, Trial = TrialStage.Suspended });
-        await server.Start();
+        await server.Start(UseNodeGrains);
         await Wait.Until(() => server.Calls.Calls.DistinctBy(call => call.Order?.At.Experiment).Count() == 3, "both are in round 1");
         var suspect = server.Silo.Grains.GetGrain<IGuardedAggregator>("suspect");
 
@@ -137,4 +138,8 @@ public sealed class CrashGuardTests
 
         Assert.Equal(ExperimentPhase.Complete, (await server.Silo.End("suspect")).Phase);
     }
+
+    // A test can hold a round open by dropping the results of grains.
+    private static void UseNodeGrains(ISiloBuilder silo) =>
+        silo.Services.AddSingleton(new ExecutionOptions(UsesClientGrains: false) { UsesNodeGrains = true });
 }

@@ -21,9 +21,14 @@ public sealed class DeferredCommitsTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         _rows = new(new FileRecordStore(Path.Combine(_folder.Path, "records")));
+
+        // As grains, the nodes hold states on both silos.
+        var options = new ExecutionOptions(UsesClientGrains: false) { UsesNodeGrains = true };
         _one = await TestSilo.Start(
-            Path.Combine(_folder.Path, "one"), silo => silo.Services.AddSingleton<IRecordStore>(_rows).AddSingleton<IIncomingGrainCallFilter>(_requests));
-        _other = await _one.StartAnother(Path.Combine(_folder.Path, "other"), silo => silo.Services.AddSingleton<IIncomingGrainCallFilter>(_requests));
+            Path.Combine(_folder.Path, "one"),
+            silo => silo.Services.AddSingleton<IRecordStore>(_rows).AddSingleton<IIncomingGrainCallFilter>(_requests).AddSingleton(options));
+        _other = await _one.StartAnother(
+            Path.Combine(_folder.Path, "other"), silo => silo.Services.AddSingleton<IIncomingGrainCallFilter>(_requests).AddSingleton(options));
         await _one.Meet(_other);
     }
 

@@ -50,7 +50,7 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<bool> _clientGrains = new("--client-grains")
     {
-        Description = "Run every simulated client as its own Orleans grain: slower, same results. Set it on every server of a cluster.",
+        Description = "Run each simulated client or node as an Orleans grain: slower, same results. Set it on every server of a cluster.",
     };
     private readonly Option<LogLevel> _level = new("--log-level")
     {
