@@ -40,6 +40,6 @@ internal static class TrialConditions
             return string.Concat(File.ReadLines(CpuInfo).Where(line => line.StartsWith("CPU ", StringComparison.Ordinal)).Distinct());
 
         // Where the model is not known, only the same machine is certain to have it.
-        return Environment.GetEnvironmentVariable("PROCESSOR_IDENTIFIER") ?? Environment.MachineName;
+        return Environment.MachineName;
     }
 }

@@ -38,8 +38,8 @@ public sealed class MissingProgramTests : IAsyncLifetime
     public async Task Readers_WaitForTheRecoveryOfADamagedCommit()
     {
         using var server = new ServerConnection(Server, token: null);
-        using var http = new HttpClient { BaseAddress = _served.HttpUrl };
         var id = (await PauseAsync(server, count: 1))[0];
+        using var http = new HttpClient { BaseAddress = _served.HttpUrl };
         var commits = Directory.GetFiles(_served.Data, "000000002.*", SearchOption.AllDirectories);
         File.WriteAllBytes(Assert.Single(commits, path => path.Contains("commit", StringComparison.OrdinalIgnoreCase)), []);
 

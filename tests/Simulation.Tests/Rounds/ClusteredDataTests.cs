@@ -56,14 +56,14 @@ public sealed class ClusteredDataTests : IDisposable
 
     [Theory]
     [InlineData("ditto", Personalised)]
-    [InlineData("dfedavg", "data.normalise=true")]
+    [InlineData("dfedavg", "data.normalise=true", "topology.placement=index")]
     [InlineData("fedavg", "participation={ kind: power-of-choice, count: 1 }")]
     [InlineData("fedavg", "evaluation.split=validation")]
-    public void RoundsBeforeTheDrift_AreThoseWithoutGroups(string algorithm, string set)
+    public void RoundsBeforeTheDrift_AreThoseWithoutGroups(string algorithm, params string[] sets)
     {
-        var plain = _runs.Run(algorithm, set).Records.Select(Result).ToArray();
+        var plain = _runs.Run(algorithm, sets).Records.Select(Result).ToArray();
 
-        var drifting = _runs.Run(algorithm, set, "data.groups={ count: 4, by: rotation, from_round: 3 }").Records.Select(Result).ToArray();
+        var drifting = _runs.Run(algorithm, [.. sets, "data.groups={ count: 4, by: rotation, from_round: 3 }"]).Records.Select(Result).ToArray();
 
         Assert.Equal(plain[..2], drifting[..2]);
         Assert.True(plain[2].StateHash != drifting[2].StateHash && plain[2].TestLoss != drifting[2].TestLoss);
