@@ -54,6 +54,20 @@ public sealed class HomeNodeRoundsTests : IDisposable
     }
 
     [Fact]
+    public async Task OnTwoSilos_LightRoundsStayAtHome()
+    {
+        await using var one = await TestSilo.Start(_folder["one"], builder => Configure(builder, usesGrains: false));
+        await using var other = await one.StartAnother(_folder["other"], builder => Configure(builder, usesGrains: false));
+        await one.Meet(other);
+
+        // The grains of these nodes would cost 0.6 s in a round, which is a hundred times their work.
+        var light = _complete.Replace("clients: 6, partition: { kind: dirichlet, alpha: 0.5 }", "clients: 200").Replace("steps: 3", "steps: 1");
+        await AssertSameAsInProcess(one, light.Replace("[16]", "[2]"));
+
+        Assert.False(HasNodeGrains);
+    }
+
+    [Fact]
     public async Task ADivergence_NamesTheNodeAndRoundOfOneProcess()
     {
         var yaml = _complete.Replace("rate: 0.05", "rate: 1e30");

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Starling.Algorithms.Gossip;
+using Starling.Algorithms.Vectors;
 using Starling.Training.Models;
 using Xunit;
 using static TorchSharp.torch;
@@ -56,6 +58,34 @@ public sealed class FaultyCodeTests : IDisposable
         _released.SetResult();
         await steps;
         await Wait.Until(() => http.GetStringAsync("/health"), text => text == "Healthy", "the replaced threads end");
+    }
+
+    [Fact]
+    public async Task TheStuckThreadsOfBatchedNodes_AreReplaced()
+    {
+        var yaml = Yaml.Replace("fedavg }", "dfedavg }\ntopology: { kind: complete }");
+        var stuck = DFedAvg.Entry with { Name = "stuck", Create = (_, settings) => GossipRuntime.Of(new StuckNodes(HoldThread), settings) };
+        await using var server = await RunningServer.Start(RunningServer.Options(_folder["data"]) with
+        {
+            Catalogue = Catalogue.BuiltIn with { Algorithms = [.. Catalogue.BuiltIn.Algorithms, stuck] },
+            ReplaceServices = _clock.AddToServices,
+        });
+        var trainers = server.Server.Services.GetRequiredService<DeviceTrainers>().First;
+        var id = (await server.Submit(yaml.Replace("dfedavg", "stuck"))).Id;
+        await Wait.Until(() => _held > 0, "a node holds its thread");
+
+        await server.Experiments.CancelAsync(new() { Id = id });
+        await Wait.Until(IsStuckAfterASecond, "the thread counts as stuck");
+
+        Assert.Equal(Digits.InProcess(yaml).FinalHash, (await server.End((await server.Submit(yaml)).Id)).FinalHash);
+        _released.SetResult();
+        await Wait.Until(() => !trainers.HasStuckThread, "the replaced threads end");
+
+        bool IsStuckAfterASecond()
+        {
+            _clock.Advance(seconds: 1);
+            return trainers.HasStuckThread;
+        }
     }
 
     [Fact]
@@ -138,5 +168,20 @@ public sealed class FaultyCodeTests : IDisposable
         Interlocked.Increment(ref _held);
         _released.Task.Wait(_patience);
         return Thread.CurrentThread;
+    }
+
+    private sealed class StuckNodes(Func<Thread> hold) : IGossipAlgorithm<NodeState, NodeMessage>
+    {
+        public NodeState Init(Problem problem, int node) => new(problem.X0);
+
+        public (NodeState State, NodeMessage Message) Send(NodeState node, IObjective f, LocalContext ctx)
+        {
+            hold();
+            return (node, new(node.X));
+        }
+
+        public NodeState Mix(NodeState node, IReadOnlyList<Inbound<NodeMessage>> inbox, IObjective f, LocalContext ctx) => node;
+
+        public Vector Model(NodeState node) => node.X;
     }
 }
