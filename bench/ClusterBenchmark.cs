@@ -2,11 +2,14 @@ using Starling.Chaos;
 
 namespace Starling.Bench;
 
-/// <summary>The whole commands of the six core algorithms on one silo and on two, beside <c>starling run</c>.</summary>
+/// <summary>The six core commands, and gossip among many nodes, on one silo and on two, beside <c>starling run</c>.</summary>
 internal static class ClusterBenchmark
 {
     /// <summary>The benchmark's name.</summary>
     public const string Name = "cluster";
+
+    /// <summary>The name of its part with 1,000 nodes.</summary>
+    public const string ManyNodes = "cluster-nodes";
 
     // The silos are not pinned, so that one silo can leave its database and its background work to the second core.
     private static readonly string[] _oneThread = ["env", "DOTNET_PROCESSOR_COUNT=1"];
@@ -18,20 +21,9 @@ internal static class ClusterBenchmark
     /// <exception cref="StarlingException">A dependency is missing, or a server ends in another hash than <c>run</c>.</exception>
     public static async Task<string> RunAsync(string[] selected, int runs, CancellationToken cancellation)
     {
-        if (PostgresServer.Programs is null || Environment.ProcessorCount < 2)
-            throw new StarlingException($"bench/run {Name} needs two cores and PostgreSQL (Debian: postgresql).");
-        using var postgres = new PostgresServer(isDurable: true);
-        using var one = await Silos.StartAsync([_oneThread], postgres.NewDatabase(), cancellation);
-        using var two = await Silos.StartAsync([_oneThread, _oneThread], postgres.NewDatabase(), cancellation);
-        List<string> rows = [];
-        foreach (var experiment in CommandBenchmark.CoreExperiments)
-        {
-            if (selected.Contains(experiment))
-                rows.Add(await MeasureRowAsync(experiment, one, two, runs, cancellation));
-            else
-                rows.AddRange(MarkedPage.ReadRows(Name, experiment));
-        }
-
+        var measured = await MeasureRowsAsync(CommandBenchmark.Name, CommandBenchmark.CoreExperiments.Intersect(selected), runs, cancellation);
+        var rows = CommandBenchmark.CoreExperiments
+            .SelectMany(experiment => measured.TryGetValue(experiment, out var row) ? [row] : MarkedPage.ReadRows(Name, experiment));
         return $"""
             ## One silo and two
 
@@ -44,9 +36,39 @@ internal static class ClusterBenchmark
             """;
     }
 
-    private static async Task<string> MeasureRowAsync(string experiment, Silos one, Silos two, int runs, CancellationToken cancellation)
+    /// <summary>Times DFedSAM with 1,000 nodes on a sparse graph and on the complete graph.</summary>
+    /// <exception cref="StarlingException">A dependency is missing, or a server ends in another hash than <c>run</c>.</exception>
+    public static async Task<string> RunManyNodesAsync(int runs, CancellationToken cancellation)
     {
-        var file = Checkout.Source($"{CommandBenchmark.Name}/{experiment}.yaml");
+        var rows = await MeasureRowsAsync("nodes", ["regular", "complete"], runs, cancellation);
+        return $"""
+            ### A thousand nodes
+
+            These commands run 100 rounds of DFedSAM with 1,000 nodes and a linear model (`bench/nodes`), on a random regular graph of
+            degree 10 and on the complete graph. The method is the same.
+
+            {Cells.Table(_heading, [])}
+            {string.Join('\n', rows.Values)}
+            """;
+    }
+
+    private static async Task<OrderedDictionary<string, string>> MeasureRowsAsync(
+        string folder, IEnumerable<string> experiments, int runs, CancellationToken cancellation)
+    {
+        if (PostgresServer.Programs is null || Environment.ProcessorCount < 2)
+            throw new StarlingException($"bench/run {Name} needs two cores and PostgreSQL (Debian: postgresql).");
+        using var postgres = new PostgresServer(isDurable: true);
+        using var one = await Silos.StartAsync([_oneThread], postgres.NewDatabase(), cancellation);
+        using var two = await Silos.StartAsync([_oneThread, _oneThread], postgres.NewDatabase(), cancellation);
+        OrderedDictionary<string, string> rows = [];
+        foreach (var experiment in experiments)
+            rows[experiment] = await MeasureRowAsync(Checkout.Source($"{folder}/{experiment}.yaml"), one, two, runs, cancellation);
+        return rows;
+    }
+
+    private static async Task<string> MeasureRowAsync(string file, Silos one, Silos two, int runs, CancellationToken cancellation)
+    {
+        var experiment = Path.GetFileNameWithoutExtension(file);
         await one.WatchAsync(file, cancellation);
         await two.WatchAsync(file, cancellation);
         var scores = await Contest.RunAsync(

@@ -43,6 +43,7 @@ benchmarks.Add(TimeBenchmark.Name, TimeBenchmark.RunAsync);
 string[] known =
 [
     .. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name, CommandBenchmark.Name, CommandBenchmark.TwoThreads, ClusterBenchmark.Name,
+    ClusterBenchmark.ManyNodes,
 ];
 var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => known };
 names.AcceptOnlyFromAmong(known);
@@ -69,7 +70,7 @@ var printOnly = new Option<bool>("--print-only") { Description = "Print the resu
 var command = new RootCommand(
     "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md or bench/README.md.\n"
     + "bench/run commands times eight whole commands against plain PyTorch scripts.\n"
-    + "bench/run cluster times the six core commands on one silo and on two.\n"
+    + "bench/run cluster times the six core commands on one silo and on two, and cluster-nodes does so for 1,000 nodes.\n"
     + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules, printOnly };
 command.SetAction(async (parsed, cancellation) =>
 {
@@ -79,12 +80,14 @@ command.SetAction(async (parsed, cancellation) =>
     benchmarks.Add(CommandBenchmark.Name, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, threads: 1, count, token));
     benchmarks.Add(CommandBenchmark.TwoThreads, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, threads: 2, count, token));
     benchmarks.Add(ClusterBenchmark.Name, (count, token) => ClusterBenchmark.RunAsync(parsed.GetValue(only)!, count, token));
+    benchmarks.Add(ClusterBenchmark.ManyNodes, ClusterBenchmark.RunManyNodesAsync);
     foreach (var name in parsed.GetValue(names)!)
     {
         var defaultRuns = name switch
         {
             ModuleBenchmark.Name => ModuleBenchmark.DefaultRuns,
-            CommandBenchmark.Name or CommandBenchmark.TwoThreads or ClusterBenchmark.Name => CommandBenchmark.DefaultRuns,
+            CommandBenchmark.Name or CommandBenchmark.TwoThreads => CommandBenchmark.DefaultRuns,
+            ClusterBenchmark.Name or ClusterBenchmark.ManyNodes => CommandBenchmark.DefaultRuns,
             _ => 7,
         };
         var count = Math.Max(1, parsed.GetValue(runs) ?? defaultRuns);
