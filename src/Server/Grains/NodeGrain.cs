@@ -120,9 +120,17 @@ internal static class NodeDelivery
 
     public static async Task Send(IGrainFactory grains, NeighbourMessage message, IEnumerable<int> receivers)
     {
-        foreach (var nodes in receivers.Chunk(MaxCallsInFlight))
+        foreach (var (number, nodes) in receivers.Chunk(MaxCallsInFlight).Index())
+        {
+            if (number > 0)
+                await YieldToOtherWork();
             await Task.WhenAll(nodes.Select(node => grains.Node(message.At, node).Receive(message)));
+        }
     }
+
+    // A pool thread prefers the work that it has queued itself, so a chain of grain calls would keep it from the API's requests.
+    private static Task YieldToOtherWork() =>
+        Task.Factory.StartNew(() => { }, CancellationToken.None, TaskCreationOptions.PreferFairness, TaskScheduler.Default);
 }
 
 /// <summary>The messages that a node has received in the current round. Use it only within the turns of one grain.</summary>
