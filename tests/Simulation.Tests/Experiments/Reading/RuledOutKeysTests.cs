@@ -33,6 +33,24 @@ public sealed class RuledOutKeysTests
         Assert.Equal([$"{set} {note}"], experiment.OverrideEffects.Notes);
     }
 
+    [Theory]
+    [InlineData("topology: { kind: small-world, k: 4, p: 0.5 }", "topology.kind=erdos-renyi", "ignores the file's k, but keeps the p that the file sets for small-world.")]
+    [InlineData("", "data.partition.kind=quantity-dirichlet", "keeps the alpha that the file sets for dirichlet.")]
+    [InlineData("compression: { up: { kind: top_k, fraction: 0.1 } }", "compression.up.kind=rand_k", null)]
+    public void AKeptOption_IsNamedIfItsMeaningChanges(string section, string set, string? note)
+    {
+        var text = $$"""
+            rounds: 1
+            data: { source: digits, clients: 10, partition: { kind: dirichlet, alpha: 0.3 } }
+            model: { kind: linear }
+            local: { steps: 2, batch_size: 8, learning_rate: 0.2 }
+            algorithm: { name: {{(section.StartsWith("topology", StringComparison.Ordinal) ? "dfedsam" : "fedavg")}} }
+            {{section}}
+            """;
+
+        Assert.Equal(note is null ? [] : [$"{set} {note}"], ExperimentFile.Parse(text, "kept.yaml", [set]).OverrideEffects.Notes);
+    }
+
     [Fact]
     public void AnAlternative_ReplacesThatOfTheFile()
     {
