@@ -50,9 +50,8 @@ internal sealed class BestColumn(RunSetup setup)
     /// <summary>Counts the rounds that have a value, but cannot be the best because fewer sites evaluated them than another one.</summary>
     public int CountPassedOver(IEnumerable<RoundRecord> records)
     {
-        double[] sites = [.. records.Where(record => Read(record) is not null).Select(CountSites)];
-        var most = sites.DefaultIfEmpty().Max();
-        return sites.Count(count => count < most);
+        RoundRecord[] evaluated = [.. records.Where(record => Read(record) is not null)];
+        return evaluated.Length - SiteRounds.SelectMost(evaluated, CountSites).Length;
     }
 
     public ManifestBest Describe(RoundRecord record) => new(Name, record.Round, Read(record)!.Value);

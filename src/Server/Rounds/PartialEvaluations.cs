@@ -1,3 +1,5 @@
+using Starling.Runs.Formatting;
+
 namespace Starling.Server.Rounds;
 
 /// <summary>Keeps the mean of only some external clients from ending a run, and says which rounds did not count for that reason.</summary>
@@ -15,12 +17,15 @@ internal static class PartialEvaluations
         var setup = run.Experiment.Setup;
         var records = run.Commits.Select(commit => commit.Record);
         if (setup.Experiment.Output.Best is not null && new BestColumn(setup).CountPassedOver(records) is > 0 and var passed)
-            yield return $"output.best passed over {FormatRounds(passed)} that fewer clients evaluated than the best one.";
+            yield return $"output.best passed over {NumberFormat.FormatRounds(passed)} that fewer clients evaluated than the best one.";
         if (!DecideStop(setup) || run.Commits.Count == 0)
             yield break;
 
         if (CountIgnored(run.Commits, setup.Experiment.Evaluation.StopAtAccuracy) is > 0 and var ignored)
-            yield return $"evaluation.stop_at_accuracy ignored {FormatRounds(ignored)}, in which a client that had evaluated was missing.";
+        {
+            yield return $"evaluation.stop_at_accuracy ignored {NumberFormat.FormatRounds(ignored)}, in which a client that had "
+                + "evaluated was missing.";
+        }
 
         // The server cannot know whether a client that has never evaluated has test samples.
         var evaluated = ListEvaluated(run.Commits[^1].Evaluations).Count();
@@ -55,6 +60,4 @@ internal static class PartialEvaluations
 
     private static IEnumerable<int> ListEvaluated(SiteResult[]? results) =>
         (results ?? []).Where(result => result.Failure is null).Select(result => result.Client);
-
-    private static string FormatRounds(int count) => count == 1 ? "1 round" : $"{count} rounds";
 }

@@ -64,7 +64,7 @@ public sealed class IndexReaderTests : IDisposable
 
         var found = runnable.Where(row => ReadsIndex(row.Sets!)).ToArray();
 
-        Assert.Empty(found.Where(row => ClientOrder.FindReader(Parse(row.Sets!)) is null).Select(row => row.Name).Except(_ties));
+        Assert.Empty(found.Where(row => !ClientOrder.ListReaders(Parse(row.Sets!)).Any()).Select(row => row.Name).Except(_ties));
         Assert.InRange(runnable.Length, 70, Features.Names.Count);
         Assert.Superset(
             new HashSet<string> { "hierarchy", "ring", "directed", "replayed", "durations", "sign-flip", "wait-for" },

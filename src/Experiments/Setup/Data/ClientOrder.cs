@@ -9,9 +9,6 @@ internal static class ClientOrder
     /// <summary>The key of the graph among the <see cref="ListReaders"/>.</summary>
     public const string Graph = "topology";
 
-    /// <summary>Returns the first of <see cref="ListReaders"/>, or null if there is none.</summary>
-    public static string? FindReader(Experiment experiment) => ListReaders(experiment).FirstOrDefault();
-
     /// <summary>Returns the dotted keys that treat clients by their index. Those of the section <c>data</c> do not count.</summary>
     public static IEnumerable<string> ListReaders(Experiment experiment) =>
         IndexReaders.IsGraphByIndex(experiment, ChoosePlacement(experiment))
