@@ -23,7 +23,7 @@ public sealed record TopologyReport(
     /// <summary>The gap if the whole cycle is the only window.</summary>
     internal double PeriodGap => PeriodLength > 1 ? (1 - PeriodLambda) / PeriodLength : 1 - Lambda;
 
-    /// <summary>For a resampled graph, the number of its first gossip steps that stand for a cycle. Otherwise 0.</summary>
+    /// <summary>For a resampled graph, the number of its first gossip steps that are treated as a cycle. Otherwise 0.</summary>
     internal int SampledSteps { get; private init; }
 
     private double? WindowedGap { get; init; }

@@ -209,7 +209,7 @@ internal sealed class FederationService(
         });
     }
 
-    // The submitter's versions stand in for the code that this silo lacks.
+    // This silo lacks the code, so it uses the versions that the submitter recorded.
     private static Dictionary<string, string> ListAssemblies(Starling.Experiments.Experiment experiment, Submission submission)
     {
         var assemblies = UserAssemblies.ListVersions(experiment)?.ToDictionary() ?? [];

@@ -123,7 +123,7 @@ internal sealed class ModuleTrial(ModuleDefinition definition, nn.Module module)
             parameter.requires_grad = true;
     }
 
-    // Returns the losses. Without a custom loss, the outputs stand for them.
+    // Returns the losses, or the outputs if there is no custom loss.
     private Pass Differentiate(Tensor outputs)
     {
         var losses = definition.Loss is null

@@ -113,7 +113,9 @@ internal static class StudyFigure
         const double Gap = 3;
         var pen = new Pen(Palette.Axis, 0.6, 2, 2);
         var start = (1 - StudyRun.Late) * comparison.Most;
-        var (left, right, y) = (plot.XAt(start), plot.XAt(comparison.Most), plot.Frame.Bottom - 4);
+        var left = plot.XAt(start);
+        var right = plot.XAt(comparison.Most);
+        var y = plot.Frame.Bottom - 4;
         var hasStart = comparison.Options.Result == RunResultKind.Quarter;
         var hasEnd = comparison.Arms.Any(comparison.OutlastsBudget);
         List<Shape> shapes = [];

@@ -137,7 +137,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
         if (!Metric.IsOfNodes || hasValues(Column))
             return Column;
 
-        // Nodes without evaluation.per_node have their own models too, so their average must not stand in for them.
+        // Nodes without evaluation.per_node have their own models too, so their average must not be used as a substitute.
         if (Metric != NodeAccuracy && hasValues(ConsensusDistance))
             return Column;
         return Metric.IsShare ? Accuracy.Column : TestLoss.Column;

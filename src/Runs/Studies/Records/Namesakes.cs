@@ -32,7 +32,7 @@ internal static class Namesakes
         string[] selectors = [.. keys.Where(key => ExperimentLabels.WithoutSelector(key) != key)];
         foreach (var key in keys)
         {
-            // An option is compared only among sections of one type, so a changed type stands for its section.
+            // An option is compared only among sections of one type, so a changed type is reported without its options.
             var types = Array.FindAll(selectors, one => one != key && Configuration.IsIn(key, ExperimentLabels.WithoutSelector(one)));
             var peerGroups = Enumerable.Range(0, namesakes.Length)
                 .GroupBy(i => string.Join('\n', types.Select(type => Configuration.ValueOf(type, namesakes[i]))));
