@@ -129,6 +129,25 @@
       quantity: { arm: fedsgd-iid, versus: fedavg-iid, column: final_round, scale: log }
       region: [8, .inf]
 
+- study: fedau-sine
+  title: FedAU, a published baseline
+  target: { column: test_accuracy, region: [0.45, 1] }
+  table: published
+  seeds: [101, 102, 103]
+  claims:
+    - text: FedAU's rounds to 45 % are within a factor of 1.5.
+      published: "100"
+      quantity: { arm: fedau, column: rounds_to_target, scale: log }
+      region: [66.667, 150]
+    - text: "FedAvg over the participants: the rounds to 45 % are within a factor of 1.5."
+      published: "120"
+      quantity: { arm: participants, column: rounds_to_target, scale: log }
+      region: [80, 180]
+    - text: After 180 rounds, FedAvg over all clients is at least 3 points behind FedAU.
+      published: "45 % only in round 520"
+      quantity: { arm: all-clients, versus: fedau, column: final_test_accuracy }
+      region: [-.inf, -3]
+
 - study: fedau-lenet
   title: FedAU, equal client sizes
   table: scaled-down

@@ -31,6 +31,11 @@ case $study in
     ;;
   fedavg-replication) run_study "$files"/replication-{iid,shards}.yaml --seeds 5 ;;
   fedavg-cnn) run_study "$files"/{network.py,cnn-batch-10.yaml} --seeds 5 ;;
+  fedau-sine)
+    cifar=$(fetch_dataset cifar10)
+    "$python" "$files/draw_inputs.py" "$cifar/cifar-10-batches-bin"
+    run_study studies/papers/fedau/full/network.py "$files"/{fedau,participants,all-clients}.yaml --seeds 3
+    ;;
   fedau-lenet) run_study "$files"/{fedavg,fedau}.yaml --seeds 10 ;;
   fedspeed-without-sam) run_study "$files"/fedspeed-without-sam.yaml --seeds 3 ;;
   fedspeed-long)

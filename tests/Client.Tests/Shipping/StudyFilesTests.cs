@@ -18,6 +18,7 @@ public sealed class StudyFilesTests : IDisposable
             open(f'{batches}/{name}.bin', 'wb').write(b''.join(bytes([label]) * 3073 for label in range(10)) * 1000)
         sys.argv = ['half_by_label.py', batches]
         runpy.run_path('studies/papers/econtrol/half_by_label.py', run_name='__main__')
+        runpy.run_path('studies/papers/fedau-sine/draw_inputs.py', run_name='__main__')
         sys.argv = ['half_by_label.py', '--mnist', 'mnist']
         runpy.run_path('studies/papers/econtrol/half_by_label.py', run_name='__main__')
         """;
@@ -26,6 +27,7 @@ public sealed class StudyFilesTests : IDisposable
     {
         ["fedau/full"] = "fedau/full/network.py",
         ["fedau-cnn"] = "fedau/full/network.py",
+        ["fedau-sine"] = "fedau/full/network.py",
         ["fedavg-cnn"] = "fedavg-cnn/network.py",
         ["econtrol-least-squares"] = "econtrol-least-squares/problem.py",
     };
