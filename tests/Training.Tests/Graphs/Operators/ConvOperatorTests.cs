@@ -53,8 +53,11 @@ public sealed class ConvOperatorTests
     public void PooledConvolutions_WithLongSums_AgreeWithTheDefinition(int height, int width, int channels) =>
         Check(new(new(new(height, width, channels), 5, new(5), new(5)), HasBias: true, ["relu", "max_pool"]), new(height));
 
-    // With AVX-512, groups of 16 samples have a kernel of their own.
+    // Groups of 8 samples have a kernel of their own with AVX2, and groups of 16 with AVX-512.
     [Theory]
+    [InlineData(3, 6, 0, 7)]
+    [InlineData(3, 6, 1, 8)]
+    [InlineData(2, 4, 0, 9)]
     [InlineData(3, 6, 0, 16)]
     [InlineData(1, 5, 2, 35)]
     [InlineData(7, 1, 1, 17)]
