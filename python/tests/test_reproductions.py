@@ -1,6 +1,7 @@
 """The rule for verdicts in studies/papers, and the cells of EControl's Figure 6."""
 import csv
 import importlib
+import json
 import math
 import shutil
 import sys
@@ -138,6 +139,31 @@ def test_a_run_with_input_files_is_not_recorded(collect, tmp_path):
     sys.modules["finished_runs"].save_runs(tmp_path / "study", tmp_path / "archives")
 
     assert [path.parent.name for path in tmp_path.glob("archives/*/*")] == ["plain"]
+
+
+def write_run_with_inputs(study, name, seed, initial):
+    run = write_run(study, name)
+    (run / "manifest.json").write_text(json.dumps({"status": "complete", "seed": seed, "hashes": {"initial": initial}, "inputs": {}}))
+    (run / "inputs").mkdir()
+    (run / "inputs" / "model.safetensors").write_text(initial)
+
+
+def test_a_recorded_run_gets_only_input_files_that_match_it(collect, tmp_path):
+    write_run_with_inputs(tmp_path / "first" / "fedau-sine", "arm", 2, "weights of seed 2")
+    sys.modules["finished_runs"].save_runs(tmp_path / "first" / "fedau-sine", tmp_path / "archives")
+    study = tmp_path / "second" / "fedau-sine"
+    originals = tmp_path / "second" / "fedau-sine-inputs"
+    write_run_with_inputs(originals, "other-seed", 1, "weights of seed 1")
+    write_run_with_inputs(originals, "other-machine", 2, "other weights")
+
+    with pytest.raises(SystemExit, match="no run has the input files"):
+        collect.restore_runs(study, tmp_path / "archives")
+    assert not list(study.glob("*/*/*"))
+    write_run_with_inputs(originals, "same", 2, "weights of seed 2")
+    collect.restore_runs(study, tmp_path / "archives")
+
+    assert (study / "arm" / "run" / "inputs" / "model.safetensors").read_text() == "weights of seed 2"
+    assert b"model.safetensors" not in (tmp_path / "archives" / "arm" / "run.zip").read_bytes()
 
 
 @pytest.mark.parametrize("damage", [lambda data: data[:-30], lambda data: data.replace(b"metrics.csv", b"metrics.tsv")])

@@ -16,6 +16,12 @@ run_study() {
   run_starling run "$@" --out "$output" "${options[@]}"
 }
 
+# A study keeps a run only if it has copies of its input files, which are not recorded. One step with each seed writes them again.
+write_input_copies() {
+  [[ -d $files/results/finished ]] || return 0
+  run_starling run "$@" --set rounds=1 --set local.steps=1 --out "$output-inputs" --quiet >/dev/null
+}
+
 # Usage: add_table NAME [options of starling compare]. The table is recorded as results/NAME.txt.
 add_table() { run_starling compare "$output" "${@:2}" --out "$output/other-tables/$1"; }
 
@@ -34,6 +40,7 @@ case $study in
   fedau-sine)
     cifar=$(fetch_dataset cifar10)
     "$python" "$files/draw_inputs.py" "$cifar/cifar-10-batches-bin"
+    write_input_copies studies/papers/fedau/full/network.py "$files/fedau.yaml" --seeds 3
     run_study studies/papers/fedau/full/network.py "$files"/{fedau,participants,all-clients}.yaml --seeds 3
     ;;
   fedau-lenet) run_study "$files"/{fedavg,fedau}.yaml --seeds 10 ;;
