@@ -7,8 +7,9 @@ namespace Starling.Client.Tests.Shipping;
 /// <param name="Code">Its lines.</param>
 internal sealed record CodeBlock(string Page, int Line, string Language, string Code)
 {
+    public const string LibraryPage = "docs/extending.md";
+
     private const string FileMark = "# file: ";
-    private const string LibraryPage = "docs/extending.md";
     private const string LibraryHeading = "## Use Starling as a library";
 
     /// <summary>
@@ -19,7 +20,7 @@ internal sealed record CodeBlock(string Page, int Line, string Language, string 
         .Where(page => page is not ("docs/models.md" or "docs/python.md")
             && !page.StartsWith("docs/algorithms/", StringComparison.Ordinal));
 
-    /// <summary>The blocks of the section on the NuGet packages, which ends its page. ShippedPackages runs them.</summary>
+    /// <summary>The blocks of the section on Starling as a library, which ends its page. ShippedPackages runs them.</summary>
     public static IEnumerable<CodeBlock> OfLibrary => ParseBlocks(LibraryPage, SourceTree.Read(LibraryPage)).Skip(In(LibraryPage).Count());
 
     /// <summary>Whether it can be run by a test; else its first line says why not.</summary>

@@ -10,13 +10,15 @@ public sealed class ShippedPackages : IDisposable
         Published = ShippedTool.Published;
         Assert.True(File.Exists(PublishedTool.Assembly));
         var blocks = CodeBlock.OfLibrary.ToArray();
-        Assert.Equal(["yaml", "csharp", "text", "csharp", "text", "", "", "csharp", "", "", "csharp"], blocks.Select(block => block.Language));
+        Assert.Equal(["", "yaml", "csharp", "text", "csharp", "text", "csharp", "", ""], blocks.Select(block => block.Language));
+        var setUp = CodeBlock.In(CodeBlock.LibraryPage).Take(2).Select(block => block.Code).ToArray();
+        var pack = setUp[0].Split('\n').Single(line => line.StartsWith("dotnet pack ", StringComparison.Ordinal));
 
         // What tests and ./starling have built is not built again, and this machine's own tools stay as they are.
         // The package directory must stay the same, or MSBuild compiles and precompiles everything again, here and for the wheel.
-        Assert.Contains("--global", blocks[5].Code, StringComparison.Ordinal);
+        Assert.Contains("--global", setUp[1], StringComparison.Ordinal);
         var hasOrdinaryBuild = AppContext.BaseDirectory.StartsWith(SourceTree.Path("tests"), StringComparison.Ordinal);
-        var packing = blocks[5].Code.Replace("packages", _folder["packages"], StringComparison.Ordinal)
+        var packing = $"{pack}\n{setUp[1]}".Replace("../packages", _folder["packages"], StringComparison.Ordinal)
             .Replace("pack -c Release", $"pack -c Release {(hasOrdinaryBuild ? "--no-build" : "-p:RunAnalyzers=false")}", StringComparison.Ordinal)
             .Replace("StarlingTool=true", "StarlingTool=true --artifacts-path .starling/build", StringComparison.Ordinal)
             .Replace("--global", $"--tool-path {_folder["tools"]}", StringComparison.Ordinal);
@@ -24,19 +26,20 @@ public sealed class ShippedPackages : IDisposable
         Installed = new(_folder["tools/starling"], Path.GetDirectoryName(
             Directory.GetFiles(_folder["tools"], "DotnetToolSettings.xml", SearchOption.AllDirectories).Single())!);
 
-        Run(_folder.Path, blocks[6].Code);
-        _folder.Write("study/experiment.yaml", blocks[0].Code);
-        Printed = [.. ((int[])[1, 3]).Select(program =>
+        RunInCheckout(setUp[0].Replace(pack, "", StringComparison.Ordinal));
+        Run(_folder.Path, blocks[0].Code);
+        _folder.Write("study/experiment.yaml", blocks[1].Code);
+        Printed = [.. ((int[])[2, 4]).Select(program =>
         {
             _folder.Write("study/Program.cs", blocks[program].Code);
             return (blocks[program + 1].Code, Run(_folder["study"], "dotnet run -c Release"));
         })];
-        _folder.Write("study/Program.cs", blocks[7].Code);
-        Run(_folder["study"], blocks[8].Code);
+        _folder.Write("study/Program.cs", blocks[6].Code);
+        Run(_folder["study"], blocks[7].Code);
         Program = new("dotnet", _folder["study/bin/Release/net10.0"], _folder["study/bin/Release/net10.0/study.dll"]);
         WithoutLibtorch = Program.RefuseTorch();
-        Run(_folder["study"], $"{blocks[9].Code}dotnet build -c Release");
-        LibtorchCommand = blocks[9].Code.Trim();
+        Run(_folder["study"], $"{blocks[8].Code}dotnet build -c Release");
+        LibtorchCommand = blocks[8].Code.Trim();
     }
 
     /// <summary>What the page says that its first programs print, and what they printed.</summary>

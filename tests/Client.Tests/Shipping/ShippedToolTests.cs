@@ -96,11 +96,12 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
     }
 
     [Fact]
-    public void TheExampleProject_TrainsAndPredicts_AndTheComponentsOfItsPageCompileInIt()
+    public void TheExampleProject_TrainsAndPredicts_AndTheComponentsOfTheReferenceCompileInIt()
     {
-        var blocks = CodeBlock.In("docs/extending.md").ToArray();
-        var components = blocks.Where(block => block.Code.Contains("namespace Starling.", StringComparison.Ordinal)).ToArray();
-        foreach (var block in components.Append(CodeBlock.OfLibrary.Last()))
+        var blocks = CodeBlock.In(CodeBlock.LibraryPage).ToArray();
+        var reference = CodeBlock.In("docs/csharp-reference.md").ToArray();
+        var components = reference.Where(block => block.Code.Contains("namespace Starling.", StringComparison.Ordinal)).ToArray();
+        foreach (var block in components.Append(reference[^1]))
             _folder.Write($"Line{block.Line}.cs", Regex.Replace(block.Code, "namespace .*", ""));
 
         var remedy = Regex.Match(File.ReadAllText(SourceTree.Path("docs/troubleshooting.md")), "put `(.*;)` at its start");
@@ -122,7 +123,8 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
     public void TheThreePrograms_RunAsFileBasedApps()
     {
         var port = FreePort.Next();
-        var setUp = Regex.Replace(CodeBlock.In("docs/extending.md").First().Code, "dotnet pack .*", "");
+        var setUp = CodeBlock.In(CodeBlock.LibraryPage)
+            .Single(block => block.Code.Contains("cp -r examples/csharp", StringComparison.Ordinal)).Code;
 
         var output = packages.RunInCheckout($$"""
             {{setUp}}
@@ -139,7 +141,7 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
             dotnet bin/site/site.dll
             """);
 
-        Assert.Matches(@"\n8\ntest loss 0\.[01]\d\nComplete\n$", output);
+        Assert.Matches(@"^8\ntest loss 0\.[01]\d\nComplete\n$", output);
     }
 
     [Fact]
