@@ -92,7 +92,7 @@ internal static unsafe class SparseTile<L, V, TWide>
         nint row = from.Stride, row2 = 2 * row, row3 = 3 * row, row4 = 4 * row;
         do
         {
-            var factor = L.Spread(term->Factor);
+            var factor = L.ToFactor(term->Factor);
             var x = start + term->Offset;
             r0.Add(factor, x);
             if (sizeof(TRows) > 1) r1.Add(factor, x + row);
@@ -119,9 +119,9 @@ internal static unsafe class SparseTile<L, V, TWide>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public void Add(V factor, float* x)
         {
-            _first = L.MultiplyAdd(((V*)x)[0], factor, _first);
+            _first = L.MultiplyAddFactor(factor, ((V*)x)[0], _first);
             if (sizeof(TWide) > 1)
-                _second = L.MultiplyAdd(((V*)x)[1], factor, _second);
+                _second = L.MultiplyAddFactor(factor, ((V*)x)[1], _second);
         }
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
