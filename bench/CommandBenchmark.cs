@@ -11,10 +11,18 @@ internal static class CommandBenchmark
     /// <summary>The name of the same benchmark with two threads.</summary>
     public const string TwoThreads = "commands-two-threads";
 
+    /// <summary>The name of the same benchmark for the six core commands, with both programs limited to AVX2.</summary>
+    public const string Avx2 = "commands-avx2";
+
     /// <summary>Number of pairs without <c>--runs</c>.</summary>
     public const int DefaultRuns = 3;
 
     private static readonly string _output = Path.Combine(Checkout.Data, Name);
+
+    private static readonly string[] _avx2Variables =
+    [
+        "DOTNET_EnableAVX512=0", "ATEN_CPU_CAPABILITY=avx2", "MKL_ENABLE_INSTRUCTIONS=AVX2", "ONEDNN_MAX_CPU_ISA=AVX2",
+    ];
 
     private static readonly string[] _heading =
     [
@@ -44,24 +52,34 @@ internal static class CommandBenchmark
     public static string[] CoreExperiments => Experiments[..6];
 
     /// <summary>Times the selected commands and their scripts. The others keep the rows that the page has.</summary>
+    /// <param name="name"><see cref="Name"/>, <see cref="TwoThreads"/> or <see cref="Avx2"/>.</param>
+    /// <param name="selected">The experiments to measure.</param>
+    /// <param name="runs">Number of pairs.</param>
+    /// <param name="cancellation">Stops the benchmark.</param>
     /// <exception cref="StarlingException">A dependency is missing, a program fails, or a script's work is not Starling's.</exception>
-    public static async Task<string> RunAsync(string[] selected, int threads, int runs, CancellationToken cancellation)
+    public static async Task<string> RunAsync(string name, string[] selected, int runs, CancellationToken cancellation)
     {
         if (!Cores.CanPin)
             throw new StarlingException($"bench/run {Name} needs taskset (Debian: util-linux).");
         var python = await BaselinePython.FindAsync(cancellation);
         List<string> rows = [];
-        foreach (var command in _commands)
+        foreach (var command in _commands.Where(command => name != Avx2 || CoreExperiments.Contains(command.Experiment)))
         {
             if (selected.Contains(command.Experiment))
-                rows.AddRange(await MeasureRowsAsync(command, python, threads, runs, cancellation));
+                rows.AddRange(await MeasureRowsAsync(name, command, python, runs, cancellation));
             else
-                rows.AddRange(MarkedPage.ReadRows(threads == 1 ? Name : TwoThreads, command.Experiment));
+                rows.AddRange(MarkedPage.ReadRows(name, command.Experiment));
         }
 
         var table = $"{Cells.Table(_heading, [])}\n{string.Join('\n', rows)}";
-        if (threads > 1)
+        if (name == TwoThreads)
             return $"### Two threads\n\nThese are the same commands and scripts, each with two threads on two cores.\n\n{table}";
+        if (name == Avx2)
+        {
+            return "### Other processors\n\nThese are the six core commands on one core with AVX2. "
+                + $"Neither Starling nor PyTorch {python.Version} uses AVX-512.\n\n{table}";
+        }
+
         return $"""
             ## Whole commands
 
@@ -75,10 +93,13 @@ internal static class CommandBenchmark
             """;
     }
 
-    private static async Task<string[]> MeasureRowsAsync(Command command, BaselinePython python, int threads, int runs, CancellationToken cancellation)
+    private static async Task<string[]> MeasureRowsAsync(
+        string benchmark, Command command, BaselinePython python, int runs, CancellationToken cancellation)
     {
+        var threads = benchmark == TwoThreads ? 2 : 1;
+        var limits = benchmark == Avx2 ? _avx2Variables : [];
         var dataset = await FetchDatasetAsync(command.Dataset, cancellation);
-        string[] environment = ["env", $"BENCH_DATASET={dataset}", $"STARLING_PYTHON={python.Interpreter}"];
+        string[] environment = ["env", .. limits, $"BENCH_DATASET={dataset}", $"STARLING_PYTHON={python.Interpreter}"];
         var script = $"{Name}/{command.Experiment}_baseline.py";
         Work[]? expected = null;
         List<Contender> contenders =

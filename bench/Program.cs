@@ -42,8 +42,8 @@ benchmarks.Add(TimeBenchmark.Name, TimeBenchmark.RunAsync);
 
 string[] known =
 [
-    .. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name, CommandBenchmark.Name, CommandBenchmark.TwoThreads, ClusterBenchmark.Name,
-    ClusterBenchmark.ManyNodes,
+    .. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name, CommandBenchmark.Name, CommandBenchmark.TwoThreads, CommandBenchmark.Avx2,
+    ClusterBenchmark.Name, ClusterBenchmark.ManyNodes,
 ];
 var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => known };
 names.AcceptOnlyFromAmong(known);
@@ -77,8 +77,8 @@ command.SetAction(async (parsed, cancellation) =>
     updatesPages = !parsed.GetValue(printOnly);
     benchmarks.Add(CoreBenchmark.Name, (_, token) => CoreBenchmark.RunAsync(parsed.GetValue(only)!, token));
     benchmarks.Add(ModuleBenchmark.Name, (count, token) => ModuleBenchmark.RunAsync(parsed.GetValue(modules)!, count, token));
-    benchmarks.Add(CommandBenchmark.Name, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, threads: 1, count, token));
-    benchmarks.Add(CommandBenchmark.TwoThreads, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, threads: 2, count, token));
+    foreach (var name in new[] { CommandBenchmark.Name, CommandBenchmark.TwoThreads, CommandBenchmark.Avx2 })
+        benchmarks.Add(name, (count, token) => CommandBenchmark.RunAsync(name, parsed.GetValue(only)!, count, token));
     benchmarks.Add(ClusterBenchmark.Name, (count, token) => ClusterBenchmark.RunAsync(parsed.GetValue(only)!, count, token));
     benchmarks.Add(ClusterBenchmark.ManyNodes, ClusterBenchmark.RunManyNodesAsync);
     foreach (var name in parsed.GetValue(names)!)
@@ -86,7 +86,7 @@ command.SetAction(async (parsed, cancellation) =>
         var defaultRuns = name switch
         {
             ModuleBenchmark.Name => ModuleBenchmark.DefaultRuns,
-            CommandBenchmark.Name or CommandBenchmark.TwoThreads => CommandBenchmark.DefaultRuns,
+            CommandBenchmark.Name or CommandBenchmark.TwoThreads or CommandBenchmark.Avx2 => CommandBenchmark.DefaultRuns,
             ClusterBenchmark.Name or ClusterBenchmark.ManyNodes => CommandBenchmark.DefaultRuns,
             _ => 7,
         };
