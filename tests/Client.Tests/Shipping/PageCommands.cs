@@ -109,7 +109,7 @@ internal static partial class PageCommands
     // Further seeds and learning rates repeat the same work. The studies of the other pages keep theirs, except for the seeds of sweeps.
     private static string Shorten(string page, string code)
     {
-        if (code.Contains("run examples/core-algorithms/", StringComparison.Ordinal) && (page is CorePageTests.Page or "README.md"))
+        if (code.Contains("run examples/core-algorithms/", StringComparison.Ordinal) && page == CorePageTests.Page)
             code = CorePageTests.Shorten(code);
         if (page == CorePageTests.Page || ExamplePages.Includes(page) || code.Contains("--vary", StringComparison.Ordinal))
             code = code.Replace("--seeds 5", "--seeds 1", StringComparison.Ordinal);
