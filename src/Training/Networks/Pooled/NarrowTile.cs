@@ -1,18 +1,30 @@
 namespace Starling.Training.Networks.Pooled;
 
-/// <summary>
-/// The inner loop of <see cref="NarrowForward{F}"/>: six output channels at the four positions of a pooling window, or at the two in one
-/// of its rows if the processor has only 16 vector registers.
-/// </summary>
+/// <summary>The inner loop of <see cref="NarrowForward{F}"/>: six output channels at the four positions of a pooling window.</summary>
 internal static unsafe class NarrowTile<L, V>
     where L : struct, ILanes<V, float>
     where V : unmanaged
 {
     private const int WindowPositions = 4;
 
+    // AVX2's 16 registers hold the sums of only one row of the window.
+    private static bool HasLowerRow
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => sizeof(V) == 64;
+    }
+
     /// <summary>Writes sums of the shape (outputs, positions, lanes).</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Sum(PooledShape shape, float* filters, float* input, float* sums)
+    {
+        Run(shape, filters, input, (V*)sums);
+        if (!HasLowerRow)
+            Run(shape, filters, input + (shape.Line * L.Count), (V*)sums + 2);
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    public static void Run(PooledShape shape, float* filters, float* input, V* sums)
+    private static void Run(PooledShape shape, float* filters, float* input, V* sums)
     {
         nint right = shape.Channels * L.Count;
         nint below = shape.Line * L.Count;
@@ -27,8 +39,8 @@ internal static unsafe class NarrowTile<L, V>
             {
                 var a = L.Load((byte*)input);
                 var b = L.Load((byte*)(input + right));
-                var c = sizeof(V) == 64 ? L.Load((byte*)(input + below)) : default;
-                var d = sizeof(V) == 64 ? L.Load((byte*)(input + both)) : default;
+                var c = HasLowerRow ? L.Load((byte*)(input + below)) : default;
+                var d = HasLowerRow ? L.Load((byte*)(input + both)) : default;
                 w0.Add(a, b, c, d, filters);
                 w1.Add(a, b, c, d, filters + 1);
                 w2.Add(a, b, c, d, filters + 2);
@@ -63,7 +75,7 @@ internal static unsafe class NarrowTile<L, V>
             var weight = L.Spread(*filter);
             _a = L.MultiplyAdd(a, weight, _a);
             _b = L.MultiplyAdd(b, weight, _b);
-            if (sizeof(V) < 64)
+            if (!HasLowerRow)
                 return;
             _c = L.MultiplyAdd(c, weight, _c);
             _d = L.MultiplyAdd(d, weight, _d);
@@ -74,7 +86,7 @@ internal static unsafe class NarrowTile<L, V>
         {
             to[0] = _a;
             to[1] = _b;
-            if (sizeof(V) < 64)
+            if (!HasLowerRow)
                 return;
             to[2] = _c;
             to[3] = _d;
