@@ -1,27 +1,14 @@
 """Writes half-by-label.npz, in which half of a dataset is partitioned by label across ten clients, and the other half at random."""
 import argparse
-import gzip
+import sys
 from pathlib import Path
 
 import numpy as np
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from labels import read_cifar_labels, read_mnist_labels  # noqa: E402
+
 CLIENTS = 10
-CIFAR_RECORD_BYTES = 3073
-MNIST_HEADER_BYTES = 8
-
-
-def read_cifar_labels(directory: Path) -> np.ndarray:
-    batches = [np.fromfile(directory / f"data_batch_{number}.bin", np.uint8) for number in range(1, 6)]
-    return np.concatenate(batches)[::CIFAR_RECORD_BYTES]
-
-
-def read_mnist_labels(directory: Path) -> np.ndarray:
-    path = directory / "train-labels-idx1-ubyte"
-    if path.exists():
-        content = path.read_bytes()
-    else:
-        content = gzip.decompress(path.with_suffix(".gz").read_bytes())
-    return np.frombuffer(content, np.uint8, offset=MNIST_HEADER_BYTES)
 
 
 def main() -> None:

@@ -1,9 +1,13 @@
 """Writes partition.npz and trace.npz, the label skew and the sinusoidal participation of Xiang et al. (arXiv:2409.17446)."""
 import argparse
 import os
+import sys
 from pathlib import Path
 
 import numpy as np
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from labels import read_cifar_labels  # noqa: E402
 
 SEED = 101
 CLIENTS = 100
@@ -11,12 +15,6 @@ CLASSES = 10
 ROUNDS = 180
 ALPHA = 0.1
 PERIOD = 20
-CIFAR_RECORD_BYTES = 3073
-
-
-def read_labels(directory: Path) -> np.ndarray:
-    batches = [np.fromfile(directory / f"data_batch_{number}.bin", np.uint8) for number in range(1, 6)]
-    return np.concatenate(batches)[::CIFAR_RECORD_BYTES]
 
 
 def draw_partition(labels: np.ndarray, random: np.random.RandomState) -> np.ndarray:
@@ -55,7 +53,7 @@ def save_array(path: Path, name: str, values: np.ndarray) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("directory", type=Path, help="the directory cifar-10-batches-bin")
-    labels = read_labels(parser.parse_args().directory)
+    labels = read_cifar_labels(parser.parse_args().directory)
 
     # Unlike Generator, RandomState draws the same numbers in every version of NumPy.
     random = np.random.RandomState(SEED)
