@@ -150,6 +150,7 @@ def write_run_with_inputs(study, name, seed, initial):
 
 def test_a_recorded_run_gets_only_input_files_that_match_it(collect, tmp_path):
     write_run_with_inputs(tmp_path / "first" / "fedau-sine", "arm", 2, "weights of seed 2")
+    (tmp_path / "first" / "fedau-sine-inputs").mkdir()
     sys.modules["finished_runs"].save_runs(tmp_path / "first" / "fedau-sine", tmp_path / "archives")
     study = tmp_path / "second" / "fedau-sine"
     originals = tmp_path / "second" / "fedau-sine-inputs"

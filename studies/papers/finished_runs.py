@@ -12,9 +12,10 @@ FINAL_STATUSES = ("complete", "diverged")
 # A study needs no more than these to keep a run.
 FILES = ["experiment.yaml", "metrics.csv", "manifest.json"]
 
-# For these studies, run.sh writes the input files again, in a study whose name ends with this suffix.
-STUDIES_WITH_INPUTS = ("fedau-sine",)
-INPUTS_SUFFIX = "-inputs"
+
+def locate_input_copies(study: Path) -> Path:
+    """Returns the directory that `write_input_copies` in run.sh fills. It exists only if the study's input files can be written again."""
+    return study.with_name(f"{study.name}-inputs")
 
 
 def save_runs(study: Path, archives: Path) -> None:
@@ -26,7 +27,7 @@ def save_runs(study: Path, archives: Path) -> None:
         run = manifest.parent
         archive = archives / run.parent.name / f"{run.name}.zip"
         has_ended = json.loads(manifest.read_bytes())["status"] in FINAL_STATUSES
-        is_restorable = study.name in STUDIES_WITH_INPUTS or not any(run.glob("inputs/*"))
+        is_restorable = locate_input_copies(study).exists() or not any(run.glob("inputs/*"))
         if has_ended and is_restorable and not archive.exists():
             pack_run(run, archive)
 
@@ -55,7 +56,7 @@ def identify_inputs(run: Path) -> list[object]:
 
 def find_inputs(run: Path, study: Path) -> Path:
     """Returns the directory in which run.sh has written the input files of an unpacked run again."""
-    originals = study.with_name(study.name + INPUTS_SUFFIX)
+    originals = locate_input_copies(study)
     for manifest in originals.glob("*/*/manifest.json"):
         if identify_inputs(manifest.parent) == identify_inputs(run):
             return manifest.with_name("inputs")
@@ -74,7 +75,7 @@ def restore_runs(study: Path, archives: Path) -> None:
         run.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=run) as temporary:
             unpack_run(archive, Path(temporary))
-            if study.name in STUDIES_WITH_INPUTS:
+            if locate_input_copies(study).exists():
                 # The copies are read-only, so those of an interrupted command cannot be overwritten.
                 shutil.rmtree(run / "inputs", ignore_errors=True)
                 shutil.copytree(find_inputs(Path(temporary), study), run / "inputs")

@@ -17,10 +17,7 @@ run_study() {
 }
 
 # A study keeps a run only if it has copies of its input files, which are not recorded. One step with each seed writes them again.
-write_input_copies() {
-  [[ -d $files/results/finished ]] || return 0
-  run_starling run "$@" --set rounds=1 --set local.steps=1 --out "$output-inputs" --quiet >/dev/null
-}
+write_input_copies() { run_starling run "$@" --set rounds=1 --set local.steps=1 --out "$output-inputs" --quiet >/dev/null; }
 
 # Usage: add_table NAME [options of starling compare]. The table is recorded as results/NAME.txt.
 add_table() { run_starling compare "$output" "${@:2}" --out "$output/other-tables/$1"; }
