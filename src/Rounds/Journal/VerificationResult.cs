@@ -11,6 +11,9 @@ public sealed record VerificationResult(bool SameKernels, bool Agrees, int? Firs
     /// <summary>Warnings about the experiment, one line each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>Whether the run is bit-identical apart from the rounding of its sharpness. <see cref="Notes"/> then says so.</summary>
+    internal bool HasRoundedSharpness { get; init; }
+
     /// <summary>Says how a run that does not agree differs, without a capital letter at the start.</summary>
     /// <param name="hasDiverged">Whether the run is recorded as diverged.</param>
     internal string DescribeDifference(bool hasDiverged = false)

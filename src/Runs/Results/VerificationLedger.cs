@@ -5,10 +5,13 @@ namespace Starling.Runs.Results;
 internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundRecord> recorded) : IRoundLedger
 {
     // Other kernels round differently; what they may differ by on a stable run, relative to the recorded value.
-    private const double LossTolerance = 1e-3;
+    private const double Tolerance = 1e-3;
 
     private const string UnknownPython =
         "The PyTorch version and the processor of this run are unknown, because an earlier version made it. Either can change its result.";
+
+    private const string RoundedSharpness =
+        "The sharpness matches only within 0.1 %, because libtorch computes it, and its rounding depends on the processor.";
 
     private readonly List<RoundRecord> _records = [];
     private readonly List<long> _declaredGradients = [];
@@ -35,7 +38,14 @@ internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundReco
         var notes = !agrees && StoredChanges.HasUnknownPython(manifest, setup) ? [.. setup.Notes, UnknownPython] : setup.Notes;
         if (!agrees && manifest.SiteUpdates?.Any(site => site.Missed > 0) == true)
             notes = [.. notes, "Devices missed some rounds of this run, but no client of a simulation does."];
-        return new(sameKernels, agrees, differing < 0 ? null : differing + 1, finalHash, manifest.Hashes.Final!) { Notes = notes };
+        var hasRoundedSharpness = identical && recorded.Zip(_records).Any(pair => HasRoundedSharpness(pair.Second, pair.First));
+        if (hasRoundedSharpness)
+            notes = [.. notes, RoundedSharpness];
+        return new(sameKernels, agrees, differing < 0 ? null : differing + 1, finalHash, manifest.Hashes.Final!)
+        {
+            Notes = notes,
+            HasRoundedSharpness = hasRoundedSharpness,
+        };
     }
 
     // A test bed's run is verified by its simulation.
@@ -55,14 +65,33 @@ internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundReco
     private static bool IsUndefinedAuc(KeyValuePair<string, double> cell, RoundRecord now) =>
         cell is { Key: "auc", Value: 0 } && now.ExtraOf(cell.Key) is null;
 
+    private static bool IsClose(double now, double then) => Math.Abs(now - then) <= Tolerance * Math.Abs(then);
+
+    // libtorch computes the sharpness of a native model, but is not in that model's kernel signature.
+    private bool HasRoundedSharpness(RoundRecord now, RoundRecord then) =>
+        setup.Architecture.CreateHessianNetwork is not null
+        && now.ExtraOf(LandscapeMetrics.Sharpness) is { } repeated
+        && then.ExtraOf(LandscapeMetrics.Sharpness) is { } stored
+        && repeated != stored
+        && IsClose(repeated, stored);
+
     // A plug-in may log values such as its own timings.
     private bool IsExempt(KeyValuePair<string, double> cell, RoundRecord now) =>
         IsNegativeIdleShare(cell) || IsUndefinedAuc(cell, now) || (_logged.IsLogged(cell.Key) && now.ExtraOf(cell.Key) is not null);
 
-    // Wall time is never the same again; earlier versions had fewer columns.
-    private bool Agree(RoundRecord now, RoundRecord then, bool sameKernels) => sameKernels
-        ? RoundRecord.Columns.All(column => column.Of(then) is not { } value || IsWallTime(column) || value.Equals(column.Of(now)))
+    private bool MatchesCell(KeyValuePair<string, double> cell, RoundRecord now, RoundRecord then) =>
+        now.ExtraOf(cell.Key).Equals(cell.Value)
+        || IsExempt(cell, now)
+        || (cell.Key == LandscapeMetrics.Sharpness && HasRoundedSharpness(now, then));
+
+    private bool Agree(RoundRecord now, RoundRecord then, bool sameKernels)
+    {
+        if (!sameKernels)
+            return now.TrainLoss is not { } repeated || then.TrainLoss is not { } stored || IsClose(repeated, stored);
+
+        // Wall time is never the same again; earlier versions had fewer columns.
+        return RoundRecord.Columns.All(column => column.Of(then) is not { } value || IsWallTime(column) || value.Equals(column.Of(now)))
             && (then.Gradients is null || then.Gradients == now.Gradients || then.Gradients == _declaredGradients[now.Round - 1])
-            && then.Extra?.All(value => IsExempt(value, now) || now.ExtraOf(value.Key).Equals(value.Value)) != false
-        : now.TrainLoss is not { } a || then.TrainLoss is not { } b || Math.Abs(a - b) <= LossTolerance * Math.Abs(b);
+            && then.Extra?.All(cell => MatchesCell(cell, now, then)) != false;
+    }
 }

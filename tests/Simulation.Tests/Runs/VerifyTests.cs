@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Starling.Simulation.Tests.Runs;
 
 [Integration]
@@ -42,6 +44,29 @@ public sealed class VerifyTests : IDisposable
         Assert.Equal(2, Simulator.Verify(directory, CancellationToken.None).FirstDifference);
     }
 
+    // Two processors gave 3.7385814 and 3.7385811 for one run, which is a ratio of 1 + 1e-7.
+    [Theory]
+    [InlineData("sharpness", 1, true, false)]
+    [InlineData("sharpness", 1 + 1e-7, true, true)]
+    [InlineData("sharpness", 1.002, false, false)]
+    [InlineData("gradient_norm", 1 + 1e-7, false, false)]
+    public void Verify_AcceptsRounding_OnlyInTheSharpness(string column, double factor, bool agrees, bool hasNote)
+    {
+        var directory = Run("evaluation.metrics=[gradient_norm, sharpness]");
+        var metrics = Path.Combine(directory, "metrics.csv");
+        var lines = File.ReadAllLines(metrics);
+        var place = Array.IndexOf(lines[0].Split(','), column);
+        var cells = lines[^1].Split(',');
+        cells[place] = (factor * double.Parse(cells[place], CultureInfo.InvariantCulture)).ToString(CultureInfo.InvariantCulture);
+        lines[^1] = string.Join(',', cells);
+        File.WriteAllText(metrics, string.Join('\n', lines) + "\n");
+
+        var result = Simulator.Verify(directory, CancellationToken.None);
+
+        Assert.Equal((true, agrees), (result.SameKernels, result.Agrees));
+        Assert.Equal(hasNote, result.Notes.Any(note => note.StartsWith("The sharpness matches only", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Verify_OfAnotherKernel_ComparesLossesAlone()
     {
@@ -79,10 +104,10 @@ public sealed class VerifyTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private string Run()
+    private string Run(params string[] sets)
     {
         var recorder = new Recorder();
-        recorder.Run(Digits.In(_folder.Path, "scaffold", [.. Digits.FourClients]));
+        recorder.Run(Digits.In(_folder.Path, "scaffold", [.. Digits.FourClients, .. sets]));
         return recorder.Directory;
     }
 }

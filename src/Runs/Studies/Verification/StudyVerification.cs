@@ -65,13 +65,14 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
         var results = Repeat([.. runs.Select(run => (run.Arm, run.Run))], catalogue, cancellation);
         var differing = runs.Zip(results).Where(run => !run.Second.Agrees)
             .Select(run => $"{run.First.Arm}, seed {run.First.Run.Seed}: {run.Second.DescribeDifference(run.First.Run.IsDiverged)}");
+        var representatives = runs.Zip(results).DistinctBy(run => (run.First.Arm, run.Second.Agrees, run.Second.HasRoundedSharpness));
         return new(count, [.. differing, .. tableErrors], results.All(result => result.SameKernels))
         {
             Diverged = runs.Count(run => run.Run.IsDiverged),
             Notes =
             [
                 .. EarlierStudyNotes.Collect(study, folder, table.Results),
-                .. runs.Zip(results).DistinctBy(run => (run.First.Arm, run.Second.Agrees)).SelectMany(run => run.Second.Notes.Select(note =>
+                .. representatives.SelectMany(run => run.Second.Notes.Select(note =>
                     note.Replace(run.First.Run.Folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))).Distinct(),
             ],
         };
