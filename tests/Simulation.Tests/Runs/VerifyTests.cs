@@ -34,12 +34,7 @@ public sealed class VerifyTests : IDisposable
     public void Verify_ComparesEveryColumn(string column)
     {
         var directory = Run();
-        var metrics = Path.Combine(directory, "metrics.csv");
-        var lines = File.ReadAllLines(metrics);
-        var (place, cells) = (Array.IndexOf(lines[0].Split(','), column), lines[2].Split(','));
-        cells[place] = "1" + cells[place];
-        lines[2] = string.Join(',', cells);
-        File.WriteAllText(metrics, string.Join('\n', lines) + "\n");
+        EditMetric(directory, line: 2, column, cell => "1" + cell);
 
         Assert.Equal(2, Simulator.Verify(directory, CancellationToken.None).FirstDifference);
     }
@@ -53,13 +48,7 @@ public sealed class VerifyTests : IDisposable
     public void Verify_AcceptsRounding_OnlyInTheSharpness(string column, double factor, bool agrees, bool hasNote)
     {
         var directory = Run("evaluation.metrics=[gradient_norm, sharpness]");
-        var metrics = Path.Combine(directory, "metrics.csv");
-        var lines = File.ReadAllLines(metrics);
-        var place = Array.IndexOf(lines[0].Split(','), column);
-        var cells = lines[^1].Split(',');
-        cells[place] = (factor * double.Parse(cells[place], CultureInfo.InvariantCulture)).ToString(CultureInfo.InvariantCulture);
-        lines[^1] = string.Join(',', cells);
-        File.WriteAllText(metrics, string.Join('\n', lines) + "\n");
+        ScaleLastMetric(directory, column, factor);
 
         var result = Simulator.Verify(directory, CancellationToken.None);
 
@@ -103,6 +92,20 @@ public sealed class VerifyTests : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
+
+    private static void EditMetric(string directory, Index line, string column, Func<string, string> edit)
+    {
+        var metrics = Path.Combine(directory, "metrics.csv");
+        var lines = File.ReadAllLines(metrics);
+        var place = Array.IndexOf(lines[0].Split(','), column);
+        var cells = lines[line].Split(',');
+        cells[place] = edit(cells[place]);
+        lines[line] = string.Join(',', cells);
+        File.WriteAllText(metrics, string.Join('\n', lines) + "\n");
+    }
+
+    private static void ScaleLastMetric(string directory, string column, double factor) => EditMetric(
+        directory, ^1, column, cell => (factor * double.Parse(cell, CultureInfo.InvariantCulture)).ToString(CultureInfo.InvariantCulture));
 
     private string Run(params string[] sets)
     {
