@@ -56,6 +56,40 @@ public sealed class VerifyTests : IDisposable
         Assert.Equal(hasNote, result.Notes.Any(note => note.StartsWith("The sharpness matches only", StringComparison.Ordinal)));
     }
 
+    // The kernel signature of such a model covers libtorch.
+    [Fact]
+    public void Verify_OfAModelOnLibtorch_AcceptsNoRounding()
+    {
+        var target = ComputeTarget.Host with { UsesAutograd = true };
+        var recorder = new Recorder();
+        var experiment = CreateExperiment("evaluation.metrics=[sharpness]");
+        new Simulator(TimeProvider.System, target).Run(experiment, recorder, CancellationToken.None);
+        Assert.True(Simulator.Verify(recorder.Directory, CancellationToken.None, target).Agrees);
+
+        ScaleLastMetric(recorder.Directory, "sharpness", 1 + 1e-7);
+
+        Assert.False(Simulator.Verify(recorder.Directory, CancellationToken.None, target).Agrees);
+    }
+
+    [Fact]
+    public async Task Verify_OfAStudy_ReportsTheRoundedSharpnessOfALaterSeed()
+    {
+        var experiment = CreateExperiment("evaluation.metrics=[sharpness]");
+        PlannedArm arm = new("scaffold", "scaffold.yaml", [new(new Dictionary<string, string>(), experiment)]);
+        await new Study(_folder["study"], [arm], 2).RunAsync(_ => { }, CancellationToken.None);
+        var manifests = Directory.GetFiles(_folder["study"], "manifest.json", SearchOption.AllDirectories);
+        ScaleLastMetric(Path.GetDirectoryName(manifests.MaxBy(path => Manifest.Read(path).Seed))!, "sharpness", 1 + 1e-7);
+
+        // The study keeps both runs, and records the hash of the edited file.
+        File.Delete(_folder["study/study.json"]);
+        await new Study(_folder["study"], [arm], 2).RunAsync(_ => { }, CancellationToken.None);
+
+        var result = StudyVerification.Run(_folder["study"], most: null, catalogue: null, CancellationToken.None);
+
+        Assert.Empty(result.Differing);
+        Assert.Single(result.Notes, note => note.StartsWith("The sharpness matches only", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Verify_OfAnotherKernel_ComparesLossesAlone()
     {
@@ -107,10 +141,12 @@ public sealed class VerifyTests : IDisposable
     private static void ScaleLastMetric(string directory, string column, double factor) => EditMetric(
         directory, ^1, column, cell => (factor * double.Parse(cell, CultureInfo.InvariantCulture)).ToString(CultureInfo.InvariantCulture));
 
+    private Experiment CreateExperiment(params string[] sets) => Digits.In(_folder.Path, "scaffold", [.. Digits.FourClients, .. sets]);
+
     private string Run(params string[] sets)
     {
         var recorder = new Recorder();
-        recorder.Run(Digits.In(_folder.Path, "scaffold", [.. Digits.FourClients, .. sets]));
+        recorder.Run(CreateExperiment(sets));
         return recorder.Directory;
     }
 }
