@@ -280,15 +280,3 @@ volumes:
   admin-secrets:
   prometheus-secrets:
   grafana-secrets:
-
-# No service above uses these. They remain for override files that name them, and need deploy/secrets.sh.
-secrets:
-  database: { file: ./deploy/secrets/database }
-  database_password: { file: ./deploy/secrets/database-password }
-  tls_certificate: { file: ./deploy/secrets/server.pem }
-  tls_key: { file: ./deploy/secrets/server.key }
-  tls_authority: { file: ./deploy/secrets/authority.pem }
-  admin_token: { file: ./deploy/secrets/admin-token }
-  client_token: { file: ./deploy/secrets/client-token }
-  metrics_token: { file: ./deploy/secrets/metrics-token }
-  grafana_password: { file: ./deploy/secrets/grafana-password }

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Adds what the packages newly let other programs use to their PublicAPI.Shipped.txt, for review with the change that made it so. Without it,
-# such a change does not build. Every commit on main counts as released: a line that stands there stays, and so does its member. One that is
-# to go becomes obsolete and names its successor.
+# such a change does not build. To remove a member, delete its line, and add an upgrade step to CHANGELOG.md.
 set -euo pipefail
 
 cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/../src"

@@ -146,10 +146,10 @@ def plug_in(folder, monkeypatch):
     sys.modules.pop("net", None)
 
 
-def probe(program, folder, loss="cross_entropy", outputs=10, is_corrected=True, **options):
+def probe(program, folder, loss="cross_entropy", outputs=10, **options):
     """What a worker finds out about the module Net for the digits."""
     from starling._worker.module_calls import ModuleCalls
 
     told = {"features": 64, "classes": 10, "image": [1, 8, 8]}
-    model = {"kind": "Net", "options": options, "told": told, "loss": loss, "outputs": outputs, "is_earlier": False, "buffers": "moving"}
-    return ModuleCalls(program, None).probe(model, is_corrected, str(folder / "buffers.safetensors"))
+    model = {"kind": "Net", "options": options, "told": told, "loss": loss, "outputs": outputs, "buffers": "moving"}
+    return ModuleCalls(program, None).probe(model, str(folder / "buffers.safetensors"))

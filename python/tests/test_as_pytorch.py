@@ -133,7 +133,7 @@ def runs(home):
         **{f"loop-{how}": starting("Plain", algorithm={"name": "Loop", "how": how}) for how in ("to", "data")},
         **{name: starting("Whole", name) for name in ("wrapped.pt", "one-name.safetensors")},
         "spare": {**KEYS, "model": {"kind": "Spare"}, "local": {**KEYS["local"], "weight_decay": 0.1}},
-        "shadowed": {**KEYS, "model": {"kind": "mlp", "hidden": [2]}},
+        "shadowed": {**KEYS, "model": {"kind": "mlp"}},
         "noisy-again": noisy,
     })
 
@@ -179,7 +179,10 @@ def test_what_differs_from_pytorch_gets_a_note(runs):
     assert "Data returns different samples each time it is read" in runs["noisy"].notes
     assert "the argument augment of Data keeps its default" in runs["noisy"].notes
     assert "weight decay also shrinks parameters that get no gradient, such as spare.weight" in runs["spare"].notes
-    assert "model.kind: this is the built-in mlp, not mlp of net.py" in runs["shadowed"].notes
+
+
+def test_a_function_replaces_the_built_in_model_of_its_name(runs):
+    assert type(runs["shadowed"].model()).__name__ == "Plain"
 
 
 def test_what_would_give_a_wrong_result_is_rejected(home, runs):
@@ -199,16 +202,10 @@ def test_what_would_give_a_wrong_result_is_rejected(home, runs):
     assert code == 2 and "which external clients do not receive" in output, output
 
 
-@pytest.mark.parametrize(
-    ("name", "notes"), [("mean", ["loss returns a mean", "large batches are split"]), ("moved", ["the parameters of Net were moved"])])
-def test_a_run_of_an_earlier_version_verifies_with_a_note(tmp_path, monkeypatch, name, notes):
+@pytest.mark.parametrize(("name", "note"), [("mean", "a mean loss is taken for a sum"), ("moved", "may have been corrected since")])
+def test_a_faulty_run_of_an_earlier_version_differs_with_a_note(tmp_path, name, note):
     run = shutil.copytree(Path(__file__).parent / "stored" / "24b43fd5" / name, tmp_path / name)
-    # The runs were recorded with OpenBLAS's AVX-512 kernels, which their signature does not name. Elsewhere, compare as for other kernels.
-    processor, manifest = Path("/proc/cpuinfo"), run / "manifest.json"
-    if processor.exists() and "avx512f" in processor.read_text():
-        # OpenBLAS does not choose them for a processor that is newer than itself.
-        monkeypatch.setenv("OPENBLAS_CORETYPE", "SkylakeX")
-    else:
-        manifest.write_text(manifest.read_text().replace("; avx2", "; avx512"))
+
     code, output = call("verify", run / "inputs" / "net.py", run)
-    assert code == 0 and all(note in output for note in notes), output
+
+    assert code == 1 and "differs" in output and note in output, output

@@ -237,16 +237,18 @@ def test_a_run_verifies_with_the_rules_that_it_recorded(home, runs, name):
 
 @pytest.mark.parametrize(("name", "note"), [
     ("adapters", "the adapters start at other values"), ("dropout", "see different dropout masks"), ("peek", "can overwrite the parameters"),
-    ("centred", ""),
+    ("centred", "derived buffers"),
 ])
-def test_a_run_of_an_earlier_version_keeps_its_rule(tmp_path, name, note):
+def test_a_faulty_run_of_an_earlier_version_continues_with_the_correction(tmp_path, name, note):
     stored = ROOT / "python" / "tests" / "stored" / "dadfd328"
     copy = shutil.copytree(stored / name, tmp_path / name)
+    rows = (copy / "metrics.csv").read_text()
 
     code, output = call("resume", copy / "inputs" / "earlier.py", copy, "--rounds", 2)
 
     assert code == 0 and note in " ".join(output.split()), output
-    torch.testing.assert_close(tensors.read(copy / "model.safetensors"), tensors.read(stored / f"{name}.safetensors"), atol=1e-5, rtol=0)
+    assert "The version of Starling changed before round 2" in output
+    assert (copy / "metrics.csv").read_text().startswith(rows)
 
 
 def test_a_server_gives_the_local_hashes_and_a_site_computes_its_own_module(home, runs, folder, monkeypatch):

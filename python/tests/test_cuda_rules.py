@@ -9,7 +9,6 @@ import torch
 from conftest import run_all
 
 from starling._gpu import gpu
-from starling._model.device_rules import uses_gpu_rules
 from starling._model.strict_mode import StrictMode
 
 if torch.__version__ < (2, 10):
@@ -95,10 +94,6 @@ def test_a_plug_in_that_asks_for_the_strict_mode_gets_its_error():
             StrictMode(is_wanted=True).run(lambda: torch.ones(1).put_(torch.tensor([0]), torch.ones(1)))
     finally:
         torch._C._set_deterministic_algorithms(before[0], warn_only=before[1])
-
-
-def test_runs_of_earlier_workers_keep_their_rules():
-    assert [uses_gpu_rules({"version": version}, torch.device("cuda")) for version in (4, 5)] == [False, True]
 
 
 def test_training_on_another_device_than_the_recorded_one_gets_a_note(runs):

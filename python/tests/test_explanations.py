@@ -138,7 +138,6 @@ def test_a_server_records_the_same_numbers(home, runs, monkeypatch):
     check_nodes(nodes)
     for name in "upload_norm", "compression_error":
         assert list(fedau[name]) == list(runs["fedau"][name])
-    assert b'{"Version":26,' in next(home.glob("served/experiments/fedau-*/submission/**/*.row")).read_bytes()
 
 
 def test_directories_of_runs_are_compared_at_equal_uploads(home, runs):

@@ -293,4 +293,3 @@ def test_a_server_runs_three_at_once_and_a_client_joins_on_its_cpu(home, runs):
     assert joined.result()[0] == 0, joined.result()[1]
     for key, values in runs["task-FedSpeed"].parameters.items():
         assert hybrid.parameters[key] == pytest.approx(values, abs=1e-5)
-    assert all(b'{"Version":24,' in row.read_bytes() for row in home.glob("served/experiments/*/submission/**/*.row"))

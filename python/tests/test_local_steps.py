@@ -158,7 +158,7 @@ def test_local_steps_have_the_bits_of_a_plain_loop(home, runs, one_thread, name)
 
 def test_a_gradient_that_overwrites_the_parameters_has_no_negative_zero():
     module = torch.nn.Linear(2, 1)
-    memory = Placement(module, is_earlier=False)
+    memory = Placement(module)
     memory.place(torch.ones(3), torch.ones(3))
     module.weight.grad = torch.tensor([[-0.0, -2.0]])
 

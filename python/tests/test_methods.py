@@ -353,7 +353,6 @@ def test_a_server_and_an_external_client_give_the_same_hash_and_bytes(runs, home
         succeed("join", PLUG_IN.name, "--client-id", 3, "--data", "site.npz", "--state", "state", *server.options)
         for name, experiment in zip([*REPEATED, "unevaluated"], ids):
             assert runs[name].hash in json.dumps(server.finish(experiment))
-            assert b'{"Version":19,' in next(Path("served/experiments", experiment, "submission").rglob("*.row")).read_bytes()
             header, *rows = (line.split(",") for line in server.request(f"/{experiment}/files/metrics.csv").splitlines())
             for column in {"bytes_up", "bytes_down", "personal_accuracy"} & set(header):
                 assert [float(row[header.index(column)]) for row in rows] == runs[name][column].tolist()
@@ -405,7 +404,7 @@ def test_a_wrong_message_names_its_line(home):
     })
 
 
-def test_an_earlier_run_keeps_its_count_and_still_ignores_personal(folder):
+def test_an_earlier_run_keeps_its_rounds_and_continues_with_the_corrections(folder):
     with zipfile.ZipFile(ROOT / "python/tests/stored/20d4eb6b-methods.zip") as stored:
         stored.extractall()
     [earlier] = Path("runs/earlier").iterdir()
@@ -414,5 +413,5 @@ def test_an_earlier_run_keeps_its_count_and_still_ignores_personal(folder):
 
     run = package.load(earlier)
     assert "the method personal is ignored" in output
-    assert run["gradients"].tolist() == [2 * 2 * 10 * 16] * 3
+    assert run["gradients"].tolist() == [2 * 2 * 10 * 16] * 2 + [2 * 10 * 16]
     assert run["personal_accuracy"][-1] > 0.5

@@ -176,7 +176,7 @@ def test_a_damaged_or_newer_file_is_rejected(runs, tmp_path, old, new, message):
     assert code == 2 and GRAPH.name in output and message in output, output
 
 
-def test_a_study_that_an_earlier_version_started_stays_in_python(home, runs, tmp_path):
+def test_a_study_has_a_graph_for_each_seed_and_verifies_without_python(home, runs, tmp_path):
     def count_graphs_after(seeds):
         code, output = call("run", "net.py", "short.yaml", "--seeds", seeds, "--out", tmp_path, cwd=home)
         assert code == 0 and "different versions of an input file" not in output, output
@@ -184,11 +184,7 @@ def test_a_study_that_an_earlier_version_started_stays_in_python(home, runs, tmp
 
     assert count_graphs_after(2) == 2
     assert call("verify", next(tmp_path.rglob("study.zip")), python=NO_PYTHON)[0] == 0
-    [file] = tmp_path.rglob("study.json")
-    study = json.loads(file.read_text())
-    del study["translates_modules"]
-    file.write_text(json.dumps(study))
-    assert count_graphs_after(3) == 2
+    assert count_graphs_after(3) == 3
 
 
 def test_a_server_and_a_client_without_the_plug_in_give_the_local_hash(home, runs, folder):

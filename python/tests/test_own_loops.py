@@ -151,7 +151,7 @@ def test_a_task_that_uses_the_names_for_itself_trains_as_before(runs):
 def test_a_stored_run_keeps_its_steps_and_its_evaluation(tmp_path):
     stored = shutil.copytree(ROOT / "python" / "tests" / "stored" / "c6559b6f" / "own-names", tmp_path / "run")
     code, output = call("verify", stored / "inputs" / "names.py", stored)
-    assert code == 0 and "keeps the rule that it started with" in " ".join(output.split()), output
+    assert code == 0 and "the run has a known fault" in " ".join(output.split()), output
 
 
 def test_an_optimizer_that_an_algorithm_of_the_plug_in_calls_is_left_to_it(plug_in):

@@ -193,7 +193,6 @@ def test_a_server_and_a_test_bed_have_the_local_hash(home, runs, monkeypatch):
         for name in [f"{name}-1" for name in CORE] + ["buffered"]:
             served = server.submit(f"{name}.yaml")
             assert server.finish(served)["final_hash"] == runs[name].hash
-        assert b'{"Version":25,' in next(home.glob(f"served/experiments/{served}/submission/**/*.row")).read_bytes()
         bed = server.submit("bed.yaml")
         with ThreadPoolExecutor(CLIENTS) as pool:
             joined = list(pool.map(lambda i: call("join", *server.options, "--client-id", i, "--state", f"state{i}"), range(CLIENTS)))

@@ -6,7 +6,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 import torch
-from conftest import ROOT, probe, run_all, write_all
+from conftest import ROOT, call, probe, run_all, write_all
 from test_served_code import Server, succeed
 
 import starling
@@ -168,19 +168,20 @@ def test_a_server_and_a_site_report_the_right_accuracy(folder, patients):
     for name in names:
         run = starling.load(next(Path("fetched").glob(f"*/{name}")))
         assert run["test_accuracy"][-1] == pytest.approx(score(run, patients)[0], abs=1e-6)
-        assert b'{"Version":18,' in next(Path("served/experiments", name, "submission").rglob("*.row")).read_bytes()
 
 
-def test_an_earlier_run_keeps_its_rule_and_its_study_trains_it_again(folder, patients):
+def test_an_earlier_run_is_corrected_and_its_study_trains_it_again(folder, patients):
     with zipfile.ZipFile(ROOT / "python/tests/stored/4f601473-sigmoid.zip") as stored:
         stored.extractall()
     [earlier] = Path("study/sigmoid").iterdir()
 
-    verified = succeed("verify", "net.py", earlier)
+    _, verified = call("verify", "net.py", earlier)
     succeed("run", "net.py", "sigmoid.yaml", "--seeds", 1, "--out", "study")
     succeed("resume", "net.py", earlier, "--rounds", 7)
 
     assert "the metrics take them for logits" in verified
-    assert starling.load(earlier)["test_accuracy"][-1] == pytest.approx(patients[:, 2].mean())
+    resumed = starling.load(earlier)
+    assert resumed["test_accuracy"][0] == pytest.approx(patients[:, 2].mean())
+    assert resumed["test_accuracy"][-1] == pytest.approx(score(resumed, patients)[0])
     [corrected] = map(starling.load, set(Path("study/sigmoid").iterdir()) - {earlier})
     assert corrected["test_accuracy"][-1] == pytest.approx(score(corrected, patients)[0])

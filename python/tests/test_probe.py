@@ -97,11 +97,6 @@ def test_a_module_that_mixes_samples_gets_whole_batches(plug_in, folder, layer, 
     assert (report["whole_batch"], report["whole_evaluation"]) == (in_training, in_evaluation)
 
 
-def test_a_stored_run_keeps_the_earlier_arithmetic(plug_in, folder):
-    report = found(plug_in, folder, "lambda z, y: F.cross_entropy(z, y.long())", forward="x - x.mean(0)", is_corrected=False)
-    assert report["traits"]["is_plain_sum"] and not report["whole_batch"] and len(report["corrections"]) == 2
-
-
 class Restless(nn.Linear):
     def __init__(self):
         super().__init__(3, 2)

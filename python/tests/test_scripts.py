@@ -8,7 +8,7 @@ import pytest
 from conftest import DIGITS
 
 import starling as package
-from starling._launcher import command
+from starling._launcher.progress import Progress
 
 
 def test_an_experiment_needs_no_file_takes_numpy_numbers_and_shows_progress(folder, monkeypatch, capsys):
@@ -38,7 +38,7 @@ def test_what_cannot_be_a_key_is_explained(keys, message):
 
 def test_a_log_gets_the_notes_and_no_line_for_a_short_run(monkeypatch, capsys):
     monkeypatch.delitem(sys.modules, "ipykernel", raising=False)     # test_notebook.py imports it
-    progress = command.Progress()
+    progress = Progress()
     for event in dict(event="started", name="a", rounds=1, notes=["A note."]), dict(event="round", round=1), dict(event="finished", directory="b"):
         progress.show(json.dumps(event))
     assert (progress.directory, capsys.readouterr().err) == ("b", "A note.\n")

@@ -169,7 +169,6 @@ def test_two_versions_of_a_class_run_at_once_across_a_restart(server):
 
     assert [server.finish(name)["final_hash"] for name in names] == local and local[0] != local[1]
     assert server.request(f"/{names[1]}/files/inputs/parts/scale.py") == "SCALE = 100\n"
-    assert b'{"Version":9,' in next(Path("served/experiments", names[0], "submission").rglob("*.row")).read_bytes()
 
 
 def test_a_server_runs_the_code_that_it_was_started_with_on_the_current_data(server):

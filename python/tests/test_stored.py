@@ -1,6 +1,5 @@
 """Runs with Python plug-ins that an earlier version left unfinished. The files in tests/stored never change."""
 
-import base64
 import os
 import re
 import shutil
@@ -13,7 +12,6 @@ from conftest import ROOT, SEARCH_PATH, call
 from test_served_code import Server
 
 import starling
-from starling._common import tensors
 
 STORED = ROOT / "tests" / "stored"
 
@@ -104,21 +102,3 @@ def test_a_script_for_an_earlier_version_still_runs(tmp_path):
     done = subprocess.run([sys.executable, "python/program.py"], cwd=copy_stored("4f601473", tmp_path), env=environment, capture_output=True)
 
     assert done.returncode == 0 and done.stdout.endswith(b"ok\n"), done.stderr.decode()
-
-
-@pytest.mark.skipif(sys.version_info[:2] != (3, 12), reason="the pickle has the bytecode of Python 3.12")
-def test_the_run_of_a_notebook_resumes_although_its_pickle_names_earlier_modules(tmp_path):
-    pytest.importorskip("cloudpickle")
-    stored = ROOT / "python" / "tests" / "stored" / "dadfd328"
-    run = shutil.copytree(stored / "notebook", tmp_path / "notebook")
-    plug_in = run / "inputs" / "notebook.py"
-    pickled = base64.b64decode(re.search(r'b64decode\("(.*)"', plug_in.read_text())[1])
-    assert all(name in pickled for name in (b"starling.seeds", b"starling.placement", b"starling.task_data"))
-
-    code, output = call("resume", plug_in, run, "--rounds", 4)
-
-    assert code == 0, output
-    resumed = starling.load(run).model().state_dict()
-    expected = tensors.read(stored / "notebook.safetensors")
-    for key in "weight", "bias":
-        np.testing.assert_allclose(resumed[key], expected[key], atol=1e-5)

@@ -1,4 +1,4 @@
-"""The layers of the package, its earlier module names, and the calls that the engine makes."""
+"""The layers of the package, and the calls that the engine makes."""
 
 import ast
 import graphlib
@@ -12,8 +12,6 @@ from importlib.util import resolve_name
 import pytest
 from conftest import ROOT
 
-import starling
-from starling._common.aliases import ALIASES
 from starling._protocol import calls
 
 PACKAGE = ROOT / "python" / "starling"
@@ -64,16 +62,7 @@ def test_importing_the_package_loads_neither_pytorch_nor_the_worker():
     output = subprocess.check_output([sys.executable, "-c", "import starling, sys; print(*sys.modules)"], cwd=PACKAGE.parent, text=True)
 
     assert "starling.runs" in output.split()
-    assert {"torch", "starling._worker", "starling._model", "starling._graph", *ALIASES}.isdisjoint(output.split())
-
-
-def test_an_earlier_name_is_the_same_module():
-    assert starling.doctor_timing.__name__ == "starling._gpu.doctor_timing"
-    assert not hasattr(starling, "unknown")
-    for earlier, current in ALIASES.items():
-        module = importlib.import_module(earlier)
-        assert module is sys.modules[current]
-        assert module.__spec__.name == current
+    assert {"torch", "starling._worker", "starling._model", "starling._graph"}.isdisjoint(output.split())
 
 
 def read_engine_calls():

@@ -144,27 +144,24 @@ def test_test_sets_that_differ_are_still_not_compared(home):
     assert code == 0 and "their test sets differ" in output, output
 
 
-def test_a_study_of_format_7_keeps_its_runs_and_gains_seeds_by_its_own_rules(folder):
+def test_a_study_of_format_7_keeps_its_faulty_runs_but_does_not_reuse_them(folder):
     zipfile.ZipFile(Path(__file__).with_name("stored") / "7d30e77a-loss-samples.zip").extractall()
-    command = ["run", "sampled.yaml", "--measure", "train_loss", "--out"]
-    table = Path("study/table.csv").read_text()
     manifests = set(folder.glob("study/**/manifest.json"))
-    assert call(*command, "study", "--seeds", 2)[0] == call("verify", "study")[0] == 0
-    assert Path("study/table.csv").read_text() == table and set(folder.glob("study/**/manifest.json")) == manifests
+    assert "identical" not in call("verify", "study")[1]
 
     server = Server()
     server.start()
     try:
-        for out in "study", "new":
-            code, output = call(*command, out, "--seeds", 3, *server.options)
-            assert code == 0 and "runs on this machine" not in output, output
+        code, output = call("run", "sampled.yaml", "--measure", "train_loss", "--out", "study", "--seeds", 2, *server.options)
+        assert code == 0, output
         posted = server.post(Path("sampled.yaml").read_text())
         server.finish(posted)
         assert "loss-sampling" in server.request(f"/{posted}/files/experiment.yaml")
     finally:
         server.stop()
-    (added,) = set(folder.glob("study/**/manifest.json")) - manifests
-    earlier, corrected = starling.load(added.parent), starling.Study("new").runs["sampled"][-1]
+    assert all(path.exists() for path in manifests)
+    corrected = starling.Study("study").runs["sampled"][0]
+    [earlier] = [run for run in (starling.load(path.parent) for path in manifests) if run.hash == corrected.hash]
     assert "corrections" not in earlier.config and corrected.config["corrections"] == ["loss-sampling"]
-    assert earlier.hash == corrected.hash and earlier["train_loss"][-1] != corrected["train_loss"][-1]
+    assert earlier["train_loss"][-1] != corrected["train_loss"][-1]
     assert "different loss" in call("compare", earlier.path, corrected.path, "--measure", "train_loss")[1]

@@ -117,7 +117,6 @@ def test_a_server_applies_the_terms_and_keeps_them_from_earlier_silos(folder):
         assert server.finish(name)["final_hash"] == local.hash
     finally:
         server.stop()
-    assert b'{"Version":23,' in next(Path("served/experiments", name, "submission").rglob("*.row")).read_bytes()
 
 
 # After f.model, gradients are accumulated and copied, and zlib computes the seed of dropout.

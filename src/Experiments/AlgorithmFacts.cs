@@ -13,7 +13,7 @@ internal static class AlgorithmFacts
         : null;
 
     /// <summary>Whether workers hold each other's samples, so that the gradient is complete without the stragglers.</summary>
-    public static bool UsesCoding(Experiment experiment) => experiment.Algorithm.Name is "gradient_coding" or "sequential_coding";
+    public static bool UsesCoding(Experiment experiment) => experiment.BuiltIn.Algorithm is "gradient_coding" or "sequential_coding";
 
     /// <summary>Last local steps of a round that its updates do not see.</summary>
     public static int LateSteps(Experiment experiment) =>

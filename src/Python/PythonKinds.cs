@@ -18,13 +18,9 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content)
     private readonly PythonDefinition[] _tasks = Read(content, "tasks", typeof(ModelSection), TaskModel.CommonKeys);
     private readonly PythonDefinition[] _clients = Read(content, "clients", typeof(ModelSection), []);
 
-    /// <summary>The functions and imported classes that cannot be selected, because built-in kinds have their names.</summary>
-    public IReadOnlyList<(string Key, string Name)> Shadowed =>
-    [
-        .. ShadowedBy(Catalogue.BuiltIn.Models, _models, "model.kind"),
-        .. ShadowedBy(Catalogue.BuiltIn.Sources, _sources, "data.source"),
-        .. ShadowedBy(Catalogue.BuiltIn.Algorithms, [.. _algorithms, .. _gossip], "algorithm.name"),
-    ];
+    /// <inheritdoc cref="ProgramSource.Helpers"/>
+    public IReadOnlyList<string> Helpers =>
+        [.. _models.Concat(_sources).Concat(_algorithms).Concat(_gossip).Where(kind => !kind.IsOwnClass).Select(kind => kind.Name)];
 
     /// <summary>The names of the algorithms that the file imports.</summary>
     public IReadOnlyList<string> ImportedAlgorithms =>
@@ -34,7 +30,7 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content)
     public IReadOnlyList<PlugInClass> Classes =>
     [
         .. from kind in _tasks.Concat(_clients).Concat(_algorithms).Concat(_gossip)
-           where kind.Fault is null && Shadowed.All(other => other.Name != kind.Name)
+           where kind.Fault is null
            select DescribeClass(kind),
     ];
 
@@ -68,21 +64,8 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content)
     private static PythonDefinition[] Read(JsonElement content, string list, Type section, IReadOnlyList<Option> keys) =>
         [.. content.GetProperty(list).EnumerateArray().Select(kind => new PythonDefinition(kind, section, keys))];
 
-    private static IEnumerable<(string, string)> ShadowedBy(IEnumerable<Kind> builtIn, PythonDefinition[] own, string key) =>
-        ReservedNames(builtIn).Intersect(own.Select(kind => kind.Name)).Select(name => (key, name));
-
-    private static IEnumerable<string> ReservedNames(IEnumerable<Kind> builtIn) =>
-        builtIn.Where(kind => !Catalogue.IsReplaceable(kind)).Select(kind => kind.Name);
-
-    // A function that is called `mlp` may be a mere helper, so the name keeps its meaning. With a class of that name, it is ambiguous.
-    private static T[] Joined<T>(IReadOnlyList<T> builtIn, PythonDefinition[] own, Func<PythonDefinition, T> create)
-        where T : Kind =>
-    [
-        .. builtIn.Select(kind => !Catalogue.IsReplaceable(kind) && Array.Exists(own, other => other.IsOwnClass && other.Name == kind.Name)
-            ? WithFault(kind, $"'{kind.Name}' is both built in and a class of the plug-in; rename the class")
-            : kind),
-        .. own.Where(kind => !ReservedNames(builtIn).Contains(kind.Name)).Select(kind => WithFault(create(kind), kind.Fault)),
-    ];
+    private static T[] Joined<T>(IReadOnlyList<T> known, PythonDefinition[] own, Func<PythonDefinition, T> create)
+        where T : Kind => [.. known, .. own.Select(kind => WithFault(create(kind), kind.Fault))];
 
     private static T WithFault<T>(T kind, string? fault)
         where T : Kind => (T)((Kind)kind with { Fault = fault });

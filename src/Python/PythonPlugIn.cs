@@ -26,7 +26,7 @@ internal sealed class PythonPlugIn : IDisposable
             PythonSignature = description.Signature,
             Libraries = PythonDefinition.Texts(description.Content.GetProperty("libraries")),
             Classes = _kinds.Classes,
-            Shadowed = _kinds.Shadowed,
+            Helpers = _kinds.Helpers,
             ImportedAlgorithms = _kinds.ImportedAlgorithms,
             CreateGraphModel = (graph, task, initial) => PythonGraphModel.Create(program, graph, task, initial),
             RequireGpus = program.Gpus.Describe,

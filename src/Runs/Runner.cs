@@ -1,5 +1,3 @@
-using Starling.Reports.Comparison;
-
 namespace Starling;
 
 /// <summary>Runs experiments in this process. It writes the same files as <c>starling run</c>, with bit-identical results.</summary>

@@ -67,7 +67,7 @@ public sealed class FolderTests
             $"{pairs.Length} pairs of folders use each other. Remove a new pair, or lower the number in this test:\n{string.Join('\n', pairs)}");
     }
 
-    // Public types keep the namespaces that programs name.
+    // A public type may be in the namespace `Starling`, which programs import.
     [Theory]
     [MemberData(nameof(Projects))]
     public void InternalTypes_AreInTheNamespaceOfTheirFolder(string project) => Assert.Empty(

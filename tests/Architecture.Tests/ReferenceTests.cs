@@ -7,7 +7,7 @@ namespace Starling.Architecture.Tests;
 public sealed class ReferenceTests
 {
     /// <summary>Bottom first: a project refers to those before it. Joining, a library for other programs, needs few of them.</summary>
-    private static readonly string[] _layers = ["Protos", "Algorithms", "Files", "Training", "Timing", "Experiments", "Python", "Joining", "Rounds", "Runs", "Reports", "Server", "Client"];
+    private static readonly string[] _layers = ["Protos", "Algorithms", "Files", "Training", "Timing", "Experiments", "Python", "Joining", "Rounds", "Runs", "Server", "Client"];
 
     private static readonly string[] _hostsAndTensors = ["Orleans", "Grpc", "AspNetCore", "TorchSharp", "Npgsql", "YamlDotNet", "Spectre", "CommandLine"];
 

@@ -15,6 +15,21 @@ public sealed partial class SizeTests
                 .Select(type => (type.Groups["name"].Value, file.Path, type.Value.AsSpan().Count('\n') + 1))),
     ];
 
+    // Programs may rely on each public type, so only those that the manual needs are public.
+    [Fact]
+    public void AtMost160Types_ArePublic_OutsideProtos()
+    {
+        var counts = Repository.Projects.Except(["Protos"]).Select(project =>
+        {
+            using var module = Mono.Cecil.ModuleDefinition.ReadModule(Repository.LocateAssembly(project));
+            return module.GetTypes().Count(type => IsVisible(type) && !type.Namespace.StartsWith("OrleansCodeGen", StringComparison.Ordinal));
+        });
+
+        Assert.InRange(counts.Sum(), 1, 160);
+
+        static bool IsVisible(Mono.Cecil.TypeDefinition type) => type.IsPublic || (type.IsNestedPublic && IsVisible(type.DeclaringType));
+    }
+
     [Fact]
     public void NoType_IsLongerThan300Lines()
     {

@@ -6,7 +6,7 @@ namespace Starling.Chaos;
 /// <summary>Runs experiments on a deployment that is disturbed.</summary>
 /// <param name="plan">What is deployed, and how it is disturbed.</param>
 /// <param name="say">Is told what happens.</param>
-public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
+internal sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
 {
     // A look reads the status of every experiment, on the cores that the servers need. While no round is committed, looks are rarer.
     private const int LookMilliseconds = 20;
@@ -135,7 +135,7 @@ public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
 /// <param name="CommittedTwice">Rounds that more than one server made count, or one server more than once.</param>
 /// <param name="DeclaredDead">Servers that others have declared dead.</param>
 /// <param name="RestoredEnds">How each ended that was restored from the backup; null where none was taken.</param>
-public sealed record ChaosResult(
+internal sealed record ChaosResult(
     int Disturbances,
     IReadOnlyList<ExperimentStatus> Ends,
     IReadOnlyList<string> Clients,

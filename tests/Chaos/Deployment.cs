@@ -49,7 +49,7 @@ public sealed class Deployment : IDisposable
     public string Logs() => string.Concat(Silos.Select(silo => File.ReadAllText(LogOf(silo.Number))));
 
     /// <summary>How the experiments stand.</summary>
-    public IReadOnlyList<Standing> Look() => _progress.Look();
+    internal IReadOnlyList<Standing> Look() => _progress.Look();
 
     /// <summary>Starts servers that have ended by themselves, as whoever runs a deployment does: one may have been declared dead, or have found no database.</summary>
     /// <param name="but">A server that is to stay down, or null.</param>

@@ -6,7 +6,7 @@ namespace Starling.Chaos;
 /// <summary>Looks at experiments where they are stored, so that no server has to answer.</summary>
 /// <param name="folder">Data directory of the server.</param>
 /// <param name="database">Connection string of the database, or null.</param>
-public sealed class Progress(string folder, string? database) : IDisposable
+internal sealed class Progress(string folder, string? database) : IDisposable
 {
     private readonly NpgsqlDataSource? _source = database is null ? null : NpgsqlDataSource.Create(database);
     private Standing[] _known = [];
@@ -31,4 +31,4 @@ public sealed class Progress(string folder, string? database) : IDisposable
 }
 
 /// <summary>How an experiment stands.</summary>
-public sealed record Standing(string Id, int Rounds, ExperimentStatus Status, bool IsSuspect);
+internal sealed record Standing(string Id, int Rounds, ExperimentStatus Status, bool IsSuspect);

@@ -1,7 +1,7 @@
 namespace Starling.Chaos;
 
 /// <summary>Files with the samples that clients have in a simulation, for the same experiment with clients outside.</summary>
-public static class SampleFiles
+internal static class SampleFiles
 {
     /// <summary>Writes one client's samples, as it brings them along.</summary>
     public static void WriteOwn(RunSetup setup, int client, string path)

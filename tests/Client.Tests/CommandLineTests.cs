@@ -38,18 +38,6 @@ public sealed class CommandLineTests
         Assert.Equal((ExitCode.BadInput, $"error: Unknown command {word}.\nTry: {help} --help\n"), (code, error.ReplaceLineEndings("\n")));
     }
 
-    [Theory]
-    [InlineData("bench w1 --runs 3", "run `bench/run`")]
-    [InlineData("algorithms --markdown", "use --pages DIR")]
-    [InlineData("algorithms --page", "use --pages DIR")]
-    public async Task WhatIsGone_NamesItsSuccessor(string line, string remedy)
-    {
-        var (code, _, error) = await Captured.RunAsync(line.Split(' '));
-
-        Assert.Equal(ExitCode.BadInput, code);
-        Assert.Contains(remedy, error);
-    }
-
     [Fact]
     public async Task Schema_IsJson()
     {

@@ -6,13 +6,15 @@ public sealed class EarlierRunsTests : IDisposable
 {
     private const string SweepOfFormat6 = "--vary participation.probability=0.4,0.8 --measure auc --keep-checkpoints";
 
+    private const string Faulty = "slots";
+
     private readonly TempFolder _folder = new();
 
     public static TheoryData<string> CompleteRuns =>
     [
-        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473", "7d30e77a", "5864ecd0", "d3be95b8"]
+        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473", "7d30e77a", "5864ecd0", "d3be95b8", "5385dcb8"]
            from folder in Directory.GetDirectories(StoredData.Locate($"{version}/complete")).Order(StringComparer.Ordinal)
-           where Path.GetFileName(folder) != ".data"
+           where Path.GetFileName(folder) != ".data" && !folder.EndsWith(Faulty, StringComparison.Ordinal)
            select $"{version}/complete/{Path.GetFileName(folder)}",
     ];
 
@@ -31,6 +33,20 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.StartsWith("identical", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task ARunWithAKnownFault_Differs_AndContinuesWithTheCorrection()
+    {
+        var complete = Directory.GetDirectories(StoredData.Locate($"4fb2eeac/complete/{Faulty}")).Single();
+        var run = Directory.GetDirectories(_folder.Copy(StoredData.Locate($"4fb2eeac/interrupted/{Faulty}"), "runs/a")).Single();
+
+        var verified = await Captured.RunAsync("verify", complete);
+        var resumed = await Captured.RunAsync("resume", run);
+
+        Assert.StartsWith("differs", verified.Out);
+        Assert.All([verified.Error, resumed.Out], text => Assert.Contains("the compression error is fed back twice", text));
+        Assert.Contains("The version of Starling changed before round", resumed.Out);
+    }
+
     [Slow]
     [Theory]
     [InlineData("f680bdb3", "")]
@@ -42,6 +58,8 @@ public sealed class EarlierRunsTests : IDisposable
     [InlineData("5864ecd0", "study.zip")]
     [InlineData("d3be95b8", "study.zip")]
     [InlineData("d3be95b8", "study.zip", "cost")]
+    [InlineData("5385dcb8", "study.zip")]
+    [InlineData("5385dcb8", "study.zip", "flat")]
     public async Task FinishedStudy_IsVerified(string version, string file, string name = "finished")
     {
         var study = _folder.Copy(StoredData.Locate($"{version}/studies/{name}"), "study");
@@ -60,49 +78,36 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.StartsWith("identical: every round of 6 runs", output, StringComparison.Ordinal);
     }
 
+    // The hashes of its files decide which runs a study reuses, so the corrected runs stand beside the faulty ones.
     [Fact]
-    public async Task StudyOfFormat3_KeepsItsRules_AndANewStudyReusesNoneOfItsRuns()
+    public async Task AStudyWithFaultyRuns_IsNotIdentical_AndReusesNoneOfThem()
     {
         var stored = SourceTree.Path("tests/stored/c6559b6f-study");
         var study = _folder["study"];
-        string[] arms = ["heterofl", "ifca", "random", "sequence"];
-        string[] command = ["run", .. arms.Select(arm => $"{stored}/{arm}.yaml"), "--seeds", "2", "--out", study];
+        string[] faulty = ["heterofl", "random", "sequence"];
         await System.IO.Compression.ZipFile.ExtractToDirectoryAsync($"{stored}/study.zip", study);
-        var results = File.ReadAllText($"{study}/runs.csv");
-        foreach (var directory in Directory.GetDirectories(study))
-            Directory.Delete(directory, recursive: true);
+        var earlier = faulty.SelectMany(arm => Directory.GetDirectories($"{study}/{arm}")).ToArray();
 
-        foreach (var arguments in (string[][])[["verify", $"{stored}/study.zip"], command])
-        {
-            var (code, output, error) = await Captured.RunAsync(arguments);
-            Assert.True(code == ExitCode.Done, output + error);
-            Assert.All(
-                ["algorithm.widths: ", "data.groups: ", "topology.p: ", "topology.path: ", "The stored row of ifca is misleading"],
-                note => Assert.Contains(note, error));
-        }
+        var verified = await Captured.RunAsync("verify", $"{stored}/study.zip");
+        var arms = faulty.Append("ifca").Select(arm => $"{stored}/{arm}.yaml");
+        var continued = await Captured.RunAsync(["run", .. arms, "--seeds", "2", "--out", study]);
 
-        Assert.Equal(results, File.ReadAllText($"{study}/runs.csv"));
-        Assert.Contains("\"format\": 3", File.ReadAllText($"{study}/study.json"));
-
-        File.Delete($"{study}/study.json");
-        var corrected = await Captured.RunAsync(command);
-        Assert.Equal(ExitCode.Done, corrected.Code);
-        Assert.DoesNotContain("corrections", corrected.Out);
-        Assert.All(arms, arm => Assert.Equal(4, Directory.GetDirectories($"{study}/{arm}").Length));
-        var both = await Captured.RunAsync(["compare", .. Directory.GetDirectories($"{study}/ifca"), "--out", _folder["both"]]);
-        Assert.Contains("ran before a correction", both.Out.Replace("\n ", ""));
+        Assert.StartsWith("differs", verified.Out);
+        Assert.All(["algorithm.widths: ", "data.groups: ", "topology.p: ", "topology.path: "], fault => Assert.Contains(fault, verified.Error));
+        Assert.True(continued.Code == ExitCode.Done, continued.Error);
+        Assert.All(faulty, arm => Assert.Equal(4, Directory.GetDirectories($"{study}/{arm}").Length));
+        Assert.All(earlier, run => Assert.DoesNotContain(Path.GetFileName(run), File.ReadAllText($"{study}/runs.csv")));
     }
 
     // Its arms are one experiment evaluated in two ways, one whose loss explodes and one that diverges.
     [Fact]
-    public async Task AStudyWithMisleadingRows_IsVerified_WithANoteOnEach()
+    public async Task AStudyWithMisleadingRows_IsVerified_WithANoteOnItsTables()
     {
         var (code, output, error) = await Captured.RunAsync("verify", SourceTree.Path("tests/stored/4ece789c/study.zip"));
 
         Assert.True(code == ExitCode.Done, output + error);
         Assert.StartsWith("identical: every round of 12 runs is bit-identical, the 3 that diverged did so again", output, StringComparison.Ordinal);
-        Assert.Contains("The stored row of =last_μ is misleading, because its verdict is same.", error);
-        Assert.Contains("The stored row of exploding is misleading, because the loss exploded in 3 of its runs.", error);
+        Assert.Contains("An earlier version made the stored tables, and today's rules give others.", error);
     }
 
     [Theory]
@@ -123,14 +128,14 @@ public sealed class EarlierRunsTests : IDisposable
             ["run", $"{stored}/experiments/arm-a.yaml", $"{stored}/experiments/arm-b.yaml", "--seeds", "2", "--out", study, .. options.Split(' ')]);
 
         Assert.True(code == ExitCode.Done, error);
-        Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText(Path.Combine(study, "table.csv")));
+        AssertHasStoredColumns($"{stored}/studies/finished/table.csv", $"{study}/table.csv");
         Assert.All(runs, manifest => Assert.Equal("complete", Manifest.Read(manifest).Status));
         Assert.Equal(hadFloat32, runs.Select(manifest => Manifest.Read(manifest).HasFloat32Metrics));
     }
 
     [Slow]
     [Fact]
-    public async Task InterruptedSweepOfFormat10_ResumesToTheTableOfTheFinishedOne()
+    public async Task InterruptedSweepOfFormat10_IsTunedByTodaysRules()
     {
         const string Options = "--seeds 2 --vary algorithm.name=fedavg,fedspeed --vary local.steps=2,6 --measure gradient_norm "
             + "--tune local.learning_rate=0.05,0.2 --tune-seeds 2 --keep-checkpoints";
@@ -139,8 +144,11 @@ public sealed class EarlierRunsTests : IDisposable
 
         var (code, _, error) = await Captured.RunAsync(["run", $"{stored}/experiments/arms.yaml", "--out", study, .. Options.Split(' ')]);
 
-        Assert.True(code == ExitCode.Done, error);
-        Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText($"{study}/table.csv"));
+        Assert.Equal(ExitCode.BadInput, code);
+        Assert.Contains("every tuning candidate diverged or learned nothing", error);
+        Assert.All(
+            Directory.GetFiles($"{stored}/studies/interrupted", "manifest.json", SearchOption.AllDirectories),
+            manifest => Assert.True(File.Exists(manifest.Replace($"{stored}/studies/interrupted", study)), manifest));
     }
 
     // The best round lies before the interruption, so its model must come from the checkpoint.
@@ -195,6 +203,21 @@ public sealed class EarlierRunsTests : IDisposable
 
     [Slow]
     [Fact]
+    public async Task InterruptedSweepOfFormat11_ResumesToTheTableOfTheFinishedOne()
+    {
+        const string Options = "--seeds 2 --vary topology.kind=ring,isolated --vary algorithm.name=dfedavg,dfedsam "
+            + "--measure min_node_accuracy --tune local.learning_rate=0.05,0.2 --keep-checkpoints";
+        var stored = StoredData.Locate("5385dcb8");
+        var study = _folder.Copy($"{stored}/studies/interrupted", "study");
+
+        var (code, _, error) = await Captured.RunAsync(["run", $"{stored}/experiments/studies/graphs.yaml", "--out", study, .. Options.Split(' ')]);
+
+        Assert.True(code == ExitCode.Done, error);
+        Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText($"{study}/table.csv"));
+    }
+
+    [Slow]
+    [Fact]
     public async Task TheyAreVerifiedComparedReportedAndShown()
     {
         var old = _folder.Copy(SourceTree.Path("tests/stored/fb81eb63/complete/fedau"), "runs/old/a");
@@ -218,5 +241,18 @@ public sealed class EarlierRunsTests : IDisposable
         using var http = new HttpClient();
         var listed = await http.GetStringAsync($"{page.Url}v1/experiments/newest");
         Assert.Equal(2, listed.Split("\"complete\"").Length - 1);
+    }
+
+    // Today's table may have further columns.
+    private static void AssertHasStoredColumns(string stored, string current)
+    {
+        Assert.Empty(ReadCells(stored).Except(ReadCells(current)));
+        Assert.Equal(File.ReadAllLines(stored).Length, File.ReadAllLines(current).Length);
+
+        static IEnumerable<string> ReadCells(string path)
+        {
+            var rows = Array.ConvertAll(File.ReadAllLines(path), line => line.Split(','));
+            return rows.Index().SelectMany(row => rows[0].Zip(row.Item, (name, cell) => $"{name} of row {row.Index}: {cell}"));
+        }
     }
 }

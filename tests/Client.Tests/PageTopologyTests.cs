@@ -16,7 +16,7 @@ public sealed class PageTopologyTests : IDisposable
         await using var browser = await Browser.OpenAsync(server.Url);
         await browser.WaitAsync("document.querySelector('[data-view=graph]')");
 
-        var graphs = Reports.Views.RunViews.Read(run)!.Graph!.Cycle!.Graphs;
+        var graphs = Starling.Runs.Views.RunViews.Read(run)!.Graph!.Cycle!.Graphs;
         Assert.Equal([(1, 2, 0.5), (3, 4, 0.5)], graphs[1].Select(edge => (edge.From, edge.To, edge.Weight)));
         const string Places = "[...document.querySelectorAll('.graph circle')].map(node => node.outerHTML).join()";
         var places = (string?)await browser.EvaluateAsync(Places);
@@ -92,7 +92,7 @@ public sealed class PageTopologyTests : IDisposable
         await using var browser = await OpenReportAsync(placed);
         await using var plain = await OpenReportAsync(await RunAsync("topology: { kind: torus }", "dfedsam", clients: 16));
 
-        var clientAt = Reports.Views.RunViews.Read(placed)!.Graph!.Placement!;
+        var clientAt = Starling.Runs.Views.RunViews.Read(placed)!.Graph!.Placement!;
         var places = await ReadListAsync(browser, Places);
         Assert.Equal(await ReadListAsync(plain, Places), clientAt.Select(client => places[client]));
         Assert.Equal(Enumerable.Range(0, 16).Select(client => $"{client}"), await ReadListAsync(browser, "[...document.querySelectorAll('.graph .number')].map(text => text.textContent)"));
@@ -137,7 +137,7 @@ public sealed class PageTopologyTests : IDisposable
     public async Task TheViewsOfAnEarlierVersion_KeepTheirHistogram_WithTheRightModel()
     {
         var run = await RunAsync("topology: { kind: ring }\nevaluation: { per_client: true }", "dfedavg");
-        var views = Reports.Views.RunViews.Read(run)!;
+        var views = Starling.Runs.Views.RunViews.Read(run)!;
         (views with { ClientTable = null, Graph = views.Graph! with { Accuracies = null } }).Write(run);
         await Captured.RunAsync("report", run.Path);
         await using var browser = await OpenReportAsync(run);

@@ -165,8 +165,6 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Refused(Run("run", "mine.cs", "mine.yaml", "--set", "algorithm={ name: mine, bund: 1 }"), "did you mean bound?");
         _folder.Write("typo.cs", source.Replace("down.X.Value", "down.Y.Value", StringComparison.Ordinal));
         Refused(Run("run", "typo.cs", "mine.yaml"), "typo.cs:40: 'ModelMessage' does not contain a definition for 'Y'");
-        _folder.Write("taken.cs", source.Replace("\"mine\"", "\"fedavg\"", StringComparison.Ordinal));
-        Refused(Run("run", "taken.cs", "mine.yaml"), "'fedavg' is already registered");
         _folder.Write("later.cs", Regex.Replace(source, @"\(o, settings\) => .*", "(o, settings) => throw new NotImplementedException(\"later\"))"));
         foreach (var command in (string[])["run", "plan"])
             Refused(Run(command, "later.cs", "mine.yaml"), "later.cs:25: NotImplementedException: later");

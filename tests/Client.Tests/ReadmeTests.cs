@@ -1,4 +1,3 @@
-using Starling.Experiments.Compatibility.Submissions;
 using Starling.Experiments.Writing;
 using Starling.Runs.Studies.Records;
 
@@ -27,8 +26,8 @@ public sealed class ReadmeTests
     {
         var page = SourceTree.Read("tests/README.md");
 
-        Assert.Contains($"| Study | {StudyFile.NewestFormat}, ", page);
-        Assert.Contains($"| | {SubmissionVersions.Newest}, with", page);
+        Assert.Contains($"| Study | {StudyFile.NewestFormat} |", page);
+        Assert.Contains($"| Submission | {Submission.NewestVersion},", page);
     }
 
     [Fact]

@@ -5,11 +5,13 @@ internal static class TestSubmission
 {
     public static Submission Create(string yaml, Experiment experiment)
     {
-        var submission = new Submission(yaml, experiment.Name, experiment.Rounds, DateTimeOffset.UnixEpoch, []);
-        if (experiment is { Model.Kind: "mlp", HasExternalClients: false })
-            submission = submission with { Version = SubmissionVersions.Float32Metrics };
+        var submission = new Submission(yaml, experiment.Name, experiment.Rounds, DateTimeOffset.UnixEpoch, [])
+        {
+            Version = Submission.NewestVersion,
+            Release = BuildIdentity.Version,
+        };
 
-        // Without a resolved file, the server uses no corrections. Other experiments are not loaded, because some are meant to fail there.
+        // Without a resolved file, the experiment counts as one that lacks its corrections. Other experiments are not loaded, because some are meant to fail there.
         var mayBeCorrected = experiment is { Attack: not null } or { Compression.Up.ErrorFeedback: true } or { Schedule.Staleness.Kind: not "none" };
         return mayBeCorrected ? submission with { Resolved = ExperimentSetup.Load(experiment).File.Text } : submission;
     }

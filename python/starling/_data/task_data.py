@@ -160,8 +160,7 @@ class TaskData:
             notes.append(f"{self._name}.data: the sampler's num_samples is ignored; set local.steps to choose the length of a round.")
         class_names = self._number_classes(parts)
         return dict(
-            parts=parts, class_names=class_names, notes=notes, findings=findings, warnings=warnings, has_read_labels=bool(unlabelled),
-            is_later=bool(unlabelled or self.loaders))
+            parts=parts, class_names=class_names, notes=notes, findings=findings, warnings=warnings, has_read_labels=bool(unlabelled))
 
     def _unwrap_loader(self, number: int, data: Any) -> Any:
         is_loader = isinstance(self._task, Task) and is_instance(data, "torch.utils.data", "DataLoader")

@@ -13,7 +13,7 @@ def add(text: str) -> None:
 
 
 def reject(text: str) -> None:
-    """Make the current call fail. A run that an earlier version started continues, with the text as a note."""
+    """Make the current call fail. A stored run that tolerates hidden state continues, with the text as a finding."""
     report("fault", text)
 
 

@@ -7,7 +7,7 @@ from typing import Any, Collection, Dict, List, Tuple
 from .user_code import list_methods, list_uses_of_self
 
 BEFORE_INIT = "__before_init__"
-"""The engine adds this key to the options if `__init__` needs them. A run of an earlier version lacks it, and sets them afterwards."""
+"""The engine adds this key to the options if `__init__` needs them."""
 
 
 def create_with_options(kind: Any, values: Dict[str, Any]) -> Any:

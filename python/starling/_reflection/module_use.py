@@ -35,7 +35,6 @@ class ModuleUse:
         """The members of `f` that the code may use."""
         self.doubts: List[str] = []
         """Each completes "the algorithm Mine ..."."""
-        self.trains_with_terms = False
         self._references = References([kind])
         self.assigned = self._references.assigned
         self._functions: Dict[FunctionType, _Function] = {}
@@ -47,7 +46,7 @@ class ModuleUse:
     def describe(self) -> Dict[str, Any]:
         """Return the entries for AlgorithmSignature.cs."""
         mixes = "model" in self.members and not self.members.isdisjoint(["gradient", "train", "loss"])
-        return dict(module_use=next(iter(self.doubts), None), mixes_model_and_requests=mixes, trains_with_terms=self.trains_with_terms)
+        return dict(module_use=next(iter(self.doubts), None), mixes_model_and_requests=mixes)
 
     def lose_track(self, doubt: str) -> None:
         """Record that `f` reaches code that is not analysed."""
@@ -136,8 +135,6 @@ class _Function:
     def _follow_member(self, member: ast.Attribute) -> bool:
         self._use.members.add(member.attr)
         call = self._parents[member]
-        if member.attr == "train" and isinstance(call, ast.Call) and any(keyword.arg in ("mu", "drift", None) for keyword in call.keywords):
-            self._use.trains_with_terms = True
         if member.attr in ("batches", "data") and isinstance(call, ast.Call) and call.func is member:
             self._follow(call, _BATCHES)
             return True

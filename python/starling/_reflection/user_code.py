@@ -79,13 +79,6 @@ def calls_method(function: FunctionType, name: str) -> bool:
     return False
 
 
-def passes_keyword(code: CodeType, name: str) -> bool:
-    """Whether a function may pass a keyword argument of this name."""
-    if any(isinstance(constant, tuple) and name in constant for constant in code.co_consts):
-        return True
-    return any(isinstance(constant, CodeType) and passes_keyword(constant, name) for constant in code.co_consts)
-
-
 class References:
     """What some classes and functions refer to, directly or through other code of the user's. Methods named in `skipped` are left out."""
 

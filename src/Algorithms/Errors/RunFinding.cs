@@ -1,6 +1,6 @@
 namespace Starling.Algorithms.Errors;
 
-/// <summary>Something to know when reading the result of a run. The run's manifest records it.</summary>
+/// <summary>Something that the user should know about a run. The run's manifest records it, unless it is only a note.</summary>
 /// <param name="Severity">One of the words of <see cref="Severities"/>.</param>
 /// <param name="Topic">Its kind, such as <c>repeated_samples</c>, by which programs recognise it.</param>
 /// <param name="Text">The finding and its remedy. It has no absolute path, because runs are shared.</param>
@@ -13,6 +13,9 @@ internal sealed record RunFinding(string Severity, string Topic, string Text)
     /// <summary>Returns a finding for each text that is not null.</summary>
     public static IEnumerable<RunFinding> CreateAll(string severity, string topic, params IEnumerable<string?> texts) =>
         texts.OfType<string>().Select(text => new RunFinding(severity, topic, text));
+
+    /// <summary>Returns a note for each text that is not null.</summary>
+    public static IEnumerable<RunFinding> CreateNotes(params IEnumerable<string?> texts) => CreateAll(Severities.Note, Topics.Setup, texts);
 
     public static RunFinding ForDivergence(string message) => new(Severities.Misleading, Topics.Diverged, message);
 
@@ -35,10 +38,14 @@ internal static class Severities
     /// <summary>The result is valid, but could be better or cheaper.</summary>
     public const string Advice = "advice";
 
+    /// <summary>It is shown before training and not stored, because it does not matter once the result is there.</summary>
+    public const string Note = "note";
+
     public static int GetRank(string severity) => severity switch
     {
         Misleading => 0,
         Advice => 2,
+        Note => 3,
         _ => 1,
     };
 }
@@ -48,12 +55,17 @@ internal static class Topics
 {
     public const string BestModel = "best_model";
     public const string ChangedInputs = "changed_inputs";
+    public const string Conversion = "conversion";
     public const string Diverged = "diverged";
+    public const string EarlierDefault = "earlier_default";
+    public const string EarlierRelease = "earlier_release";
+    public const string EarlierVersion = "earlier_version";
     public const string MissedUpdates = "missed_updates";
     public const string NoEffect = "no_effect";
     public const string OtherBuild = "other_build";
     public const string Overrides = "overrides";
     public const string PlugIn = "plug_in";
+    public const string Setup = "setup";
     public const string UnusedModel = "unused_model";
 
     /// <summary>The topic of an observation that an earlier version recorded.</summary>

@@ -17,6 +17,8 @@ internal sealed class ComparedDirectories
             else
                 Runs.AddRange(RunFolder.ExpandDirectory(path));
         }
+
+        Warnings.InsertRange(0, ReleaseRisk.Describe(Runs));
     }
 
     public string[] Paths { get; }
@@ -24,7 +26,7 @@ internal sealed class ComparedDirectories
     /// <summary>The run directories. A study stands for the runs of its table.</summary>
     public List<string> Runs { get; } = [];
 
-    /// <summary>What the tables of the studies do not say about their inputs.</summary>
+    /// <summary>What the tables do not say about the inputs and the age of their runs.</summary>
     public List<string> Warnings { get; } = [];
 
     public bool AreStudies => _studies.Count == Paths.Length;

@@ -28,6 +28,7 @@ internal sealed class ReportCommand(Terminal terminal, Catalogue catalogue)
         if (Array.Find(parsed.GetValue(_directories)!, path => File.Exists(Path.Combine(path, StudyFile.Name))) is { } study)
             RejectStudy(study);
         string[] directories = [.. parsed.GetValue(_directories)!.SelectMany(RunFolder.ExpandDirectory)];
+        StudyEnding.WriteWarnings(terminal, ReleaseRisk.Describe(directories));
         if (directories is [var directory])
         {
             RunReport.Read(directory, catalogue).Write();

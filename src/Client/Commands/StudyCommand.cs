@@ -64,7 +64,11 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
         StudyRequest request, string folder, ServerConnection? server, CancellationToken cancellation)
     {
         var validator = new RunValidator(request.Seeds, cancellation) { IsRemote = server is not null, Measure = request.Measure };
-        var loader = new ArmLoader(request, Gpus?.Catalogues[0] ?? catalogue, StudyFile.Read(folder), validator);
+        var former = StudyFile.Read(folder);
+        var loader = new ArmLoader(request, Gpus?.Catalogues[0] ?? catalogue, former, validator)
+        {
+            Defaults = former is null ? null : new(folder, former, DefaultChange.All),
+        };
         Study study;
         StudyForecast forecast;
         StoredRunFindings findings;

@@ -46,13 +46,17 @@ internal static class VerifyCommand
         var how = study.SameKernels ? "is bit-identical" : "agrees within 0.1 % of the training loss (other kernels computed them)";
         var diverged = study.Diverged == 0 ? "" : $", the {study.Diverged} that diverged did so again";
         var rounds = study.Runs == 0 ? "no run was repeated" : $"every round of {runs} {how}{diverged}";
-        if (study.Differing.Count == 0)
-            terminal.Out.WriteLine($"identical: {rounds}, and the tables match the runs.");
-        return study.Differing.Count == 0 ? ExitCode.Done : ExitCode.Failed;
+        if (study.Differing.Count > 0)
+            return ExitCode.Failed;
+        var tables = study.HasOutdatedTables ? "but the tables follow earlier rules" : "and the tables match the runs";
+        terminal.Out.WriteLine(
+            study.HasKnownFault ? $"reproduced: {rounds}, but the study has a known fault." : $"identical: {rounds}, {tables}.");
+        return ExitCode.Done;
     }
 
     private static string Describe(VerificationResult result) => result switch
     {
+        { Agrees: true, HasKnownFault: true } => "reproduced: every round matches, but the run has a known fault.",
         { Agrees: true, SameKernels: true } => "identical: every round and the final parameters are bit-identical.",
         { Agrees: true } => "agrees: training losses match within 0.1 %. Other kernels computed all or part of the run, so bits "
             + "were not compared.",

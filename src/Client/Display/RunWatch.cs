@@ -49,7 +49,7 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
             roundsDone, setup.Notes)
         {
             IsDecentralised = experiment.IsDecentralised,
-            Findings = SetupFindings.Collect(setup),
+            Findings = setup.ListStoredFindings(),
             ChanceAccuracy = ChanceLevel.FindAccuracy(setup),
             Remedy = ChanceLevel.FindRemedy(setup),
         };

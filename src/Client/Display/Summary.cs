@@ -62,7 +62,7 @@ internal static class Summary
             Tables.Write(terminal, [.. row.Select(metric => metric.Title)], [row.Select(metric => metric.Value)]);
     }
 
-    // For earlier clients, a remark repeats some findings. Returns the rest of it.
+    // A server's remark repeats some findings. Returns the rest of it.
     private static string WriteFindings(Terminal terminal, RunEnd end)
     {
         var remark = end.Remark ?? "";

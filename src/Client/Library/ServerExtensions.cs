@@ -71,8 +71,7 @@ public static class ServerExtensions
 
     private static DivergedException DescribeDivergence(Protos.V1.Experiment status)
     {
-        // An earlier server has the place only in its message.
-        var place = status.Divergence ?? new() { Round = status.RoundsDone + 1 };
+        var place = status.Divergence;
         int? client = place.HasClient ? (int)place.Client : null;
         int? step = place.HasStep ? (int)place.Step : null;
         return new((int)place.Round, client, step, status.Message);

@@ -48,7 +48,7 @@ internal sealed class BuildCheck(ServerConnection server, Action<string> report)
     }
 
     /// <summary>Whether a run records that a silo had other code than its submitter.</summary>
-    public static bool HasFinding(StoredRun run) => run.Manifest.ListFindings().Any(finding => finding.Topic == Topics.OtherBuild);
+    public static bool HasFinding(StoredRun run) => run.Manifest.Findings.Any(finding => finding.Topic == Topics.OtherBuild);
 
     private async Task<string?> CompareAssembliesAsync(Experiment experiment, CancellationToken cancellation)
     {

@@ -1,5 +1,3 @@
-using Starling.Runs.Keys;
-
 namespace Starling.Client.Remote;
 
 /// <summary>Collects what a study must say about the runs that it has from a server. Thread-safe.</summary>

@@ -1,6 +1,6 @@
 namespace Starling.Client.Remote;
 
-/// <summary>Interprets the errors with which a server rejects an experiment. They arrive as text, also from earlier versions.</summary>
+/// <summary>Interprets the errors with which a server rejects an experiment. They arrive as text.</summary>
 internal static class ServerFaults
 {
     /// <summary>Whether the server's catalogue lacks a name in the experiment.</summary>

@@ -12,9 +12,9 @@ internal static class SubmitMessages
 
     /// <summary>The messages to send. Files are read as they are sent.</summary>
     /// <param name="file">The experiment.</param>
-    /// <param name="server">What the server has said about plug-ins, or null. Code is sent only to a server that accepts it.</param>
+    /// <param name="server">What the server has said about plug-ins. Code is sent only to a server that accepts it.</param>
     /// <exception cref="InputException">The plug-in must be sent, but is too large or has a file outside its folder.</exception>
-    public static IEnumerable<SubmitRequest> Create(ResolvedFile file, GetPlugInResponse? server)
+    public static IEnumerable<SubmitRequest> Create(ResolvedFile file, GetPlugInResponse server)
     {
         var program = file.NeedsProgram || IsWelcome(file.Program, server) ? file.Program : null;
         var header = new SubmitHeader { Experiment = file.Text, ProgramSha256 = program?.CodeHash ?? "" };
@@ -53,17 +53,17 @@ internal static class SubmitMessages
         .ToDictionary(file => file.Name, file => file.Version!);
 
     // A translated module needs no code on the server, but with it the run directory is complete, and `run.model()` finds the class.
-    private static bool IsWelcome(ProgramSource? program, GetPlugInResponse? server)
+    private static bool IsWelcome(ProgramSource? program, GetPlugInResponse server)
     {
-        if (program?.Code is not { } code || server is null)
+        if (program?.Code is not { } code)
             return false;
         return server.ProgramSha256 == code.Sha256 || (server.AcceptsCode && PlugInArchive.FindFault(code) is null);
     }
 
     // Code that the server has is sent too if possible, so that the experiment survives a restart with another plug-in.
-    private static byte[] PackCode(ProgramSource? program, GetPlugInResponse? server)
+    private static byte[] PackCode(ProgramSource? program, GetPlugInResponse server)
     {
-        if (program is not { Workers: not null, Code: { } code } || server is not { AcceptsCode: true })
+        if (program is not { Workers: not null, Code: { } code } || !server.AcceptsCode)
             return [];
         if (PlugInArchive.FindFault(code) is not { } fault)
             return PlugInArchive.Pack(code);

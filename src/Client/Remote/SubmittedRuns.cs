@@ -15,7 +15,7 @@ internal sealed class SubmittedRuns(ReuseCheck check)
     /// <param name="isSuperseded">Excludes a run that the server would now train with other code.</param>
     public StoredRun? FindFetched(Func<StoredRun, bool> isSuperseded) => Manifests.ListIds().Where(id => !IsOutdated(id))
         .Select(id => StoredRun.Read(Manifests.LocateRun(id)))
-        .FirstOrDefault(run => run is { HasEnded: true } && HasCurrentRules(run) && !isSuperseded(run));
+        .FirstOrDefault(run => run is { HasEnded: true } && HasAllCorrections(run) && !isSuperseded(run));
 
     /// <summary>Says what has changed since the most similar fetched run was submitted. It is empty if there is none.</summary>
     public IReadOnlyList<string> ListReasons()
@@ -24,7 +24,7 @@ internal sealed class SubmittedRuns(ReuseCheck check)
         return fetched.Select(id => check.ListReasons(Manifests.ReadInputs(id)!)).MinBy(reasons => reasons.Count) ?? [];
     }
 
-    // An earlier server lacks some corrections. With external clients, this machine cannot tell which of them apply.
-    private bool HasCurrentRules(StoredRun run) =>
+    // The server that trained a stored run may have lacked a correction. With external clients, this machine cannot tell which apply.
+    private bool HasAllCorrections(StoredRun run) =>
         check.Setup.HasExternalClients || run.ListChangedKeys(check.Setup).All(change => change.Key != Configuration.Corrections);
 }

@@ -10,7 +10,7 @@ internal static class BackendSetup
 
     /// <summary>Returns the experiment with the key set, or removed for null. Models without that key are left alone.</summary>
     public static Experiment WithBackend(Experiment experiment, string? backend) =>
-        experiment.Model is var model && model.Kind == ResNetModel.Kind.Name
+        experiment.Model is var model && experiment.BuiltIn.Model == ResNetModel.Kind.Name
             ? experiment with { Model = model with { Options = model.Options.With(ResNetModel.CpuBackend.Name, backend) } }
             : experiment;
 

@@ -11,12 +11,12 @@ internal static class TranslatedModel
         GraphFile.Find(folder) is { } file ? Add(catalogue, file) : catalogue;
 
     /// <summary>Returns the catalogue in which the module's name selects a graph file, whether or not a plug-in defines it.</summary>
-    /// <exception cref="InputException">The file claims a built-in name.</exception>
+    /// <exception cref="InputException">An option in the file has a built-in name.</exception>
     public static Catalogue Add(Catalogue catalogue, GraphFile file)
     {
         var name = file.Origin.Kind;
-        if (ModelDescription.IsBuiltIn(name) || file.Origin.Options.Any(option => IsBuiltInKey(option.Name)))
-            throw new InputException($"{file.Source}: the module or one of its options has a built-in name; the file is damaged.");
+        if (file.Origin.Options.Any(option => IsBuiltInKey(option.Name)))
+            throw new InputException($"{file.Source}: an option of the module has a built-in name; the file is damaged.");
         if (file.Origin.IsTask)
             return catalogue with { Models = [.. catalogue.Models.Select(kind => AddToTask(kind, file))] };
         Option[] keys = [.. file.Origin.Options.Select(option => option.ToOption()), ModuleKeys.Semantics, ModuleKeys.CpuBackend];

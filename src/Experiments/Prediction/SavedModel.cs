@@ -169,7 +169,9 @@ internal sealed class SavedModel
         // A task or a client is its own data source.
         var source = Description.Settings.GetValueOrDefault("data.source", "").Trim('"');
         var kind = _catalogue.Models.Except(Catalogue.BuiltIn.Models).FirstOrDefault(kind => kind.Name == Kind);
-        var isModule = source != Kind && source != TextSource.Name && !ModelDescription.IsBuiltIn(Kind)
+        var isBuiltIn = Catalogue.BuiltIn.Models.Any(model => model.Name == Kind)
+            && !Description.Settings.ContainsKey(ModelDescription.ProgramHash);
+        var isModule = source != Kind && source != TextSource.Name && !isBuiltIn
             && ModuleRecipe.Read(_path)?.Task is null && kind is null or { IsInPython: true, IsTask: false };
         var name = _manifest?.Program?.Name;
         if (!isModule || Path.GetExtension(name) is ".cs" or ".dll")

@@ -54,11 +54,11 @@ internal sealed record ModelDescription
             settings.Remove(FittedKeys.Weights);
         if (data.Train.Image is { } image)
             settings["data.image"] = $"[{image.Channels}, {image.Height}, {image.Width}]";
-        if (experiment.Model.Kind == TorchScriptModel.Kind.Name)
+        if (experiment.BuiltIn.Model == TorchScriptModel.Kind.Name)
             settings[ModuleHash] = new ResolvedInput("", experiment.Model.Options.Text("path")).Hash();
         else if (model.Graph is { } graph)
             settings[ProgramHash] = graph.Origin.ProgramSha256;
-        else if (experiment.Catalogue.Program is { } program && !IsBuiltIn(experiment.Model.Kind))
+        else if (experiment.Catalogue.Program is { } program && experiment.BuiltIn.Model is null)
             settings[ProgramHash] = program.Sha256;
         return new()
         {
@@ -72,10 +72,6 @@ internal sealed record ModelDescription
             ClassWeights = data.Train.ClassWeights,
         };
     }
-
-    /// <summary>Whether a model type is one of Starling's own, under a name that no plug-in can have.</summary>
-    public static bool IsBuiltIn(string kind) =>
-        Catalogue.BuiltIn.Models.Any(model => model.Name == kind && !Catalogue.IsReplaceable(model));
 
     /// <summary>Takes the settings from a resolved experiment file of any version.</summary>
     /// <param name="resolved">The text of the file.</param>

@@ -23,7 +23,6 @@ internal static class DataSchema
                 Pattern = "^[0-9a-f]{64}$",
                 PatternText = "64 lower-case hexadecimal digits",
                 DefaultText = "not checked",
-                IsRecorded = true,
             },
             Normalisation.Key,
             Augmentation.Key,

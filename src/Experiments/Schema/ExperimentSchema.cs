@@ -169,7 +169,7 @@ internal static class ExperimentSchema
         },
         new("corrections", OptionKind.Words, "Set by Starling in a resolved file: the corrected rules that affect the run.")
         {
-            DefaultText = "none", IsLater = true, IsRecorded = true,
+            DefaultText = "none", IsLater = true,
         },
     ]);
 

@@ -9,7 +9,7 @@ internal static class ModelForServer
     /// <summary>Whether nobody but external clients computes the model, and the server may not have it: it is the user's own.</summary>
     /// <param name="experiment">The experiment.</param>
     public static bool MayBeUnknown(Experiment experiment) =>
-        experiment.Data.Source == ExternalSource.Kind.Name
+        experiment.BuiltIn.Source == ExternalSource.Kind.Name
         && (IsInFile(experiment) || !Catalogue.BuiltIn.Models.Contains(KindOf(experiment)));
 
     /// <summary>Whether the model is in a file, which is code that no server needs to run.</summary>

@@ -22,7 +22,8 @@ internal sealed class YamlReader
     /// <summary>The document's root, or null where the text is empty or not YAML, in which case the fault is added.</summary>
     public static Node? Read(string text, Func<long, Place> placeOfLine, ErrorList faults)
     {
-        var odd = OddSpaces.Find(text).ToArray();
+        // In a stored file, such a space belongs to a value, such as a fitted category.
+        var odd = faults.Origin.IsStored ? [] : OddSpaces.Find(text).ToArray();
         foreach (var (line, problem) in odd)
             faults.Add(placeOfLine(line), "", problem);
         if (odd.Length > 0)

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files.Tensors;
 
 /// <summary>A named tensor of a file, in float32.</summary>
 /// <param name="Name">Its name, for example <c>0.weight</c>.</param>

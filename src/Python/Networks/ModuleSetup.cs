@@ -52,7 +52,7 @@ internal static class ModuleSetup
     {
         if (model.Gpus.Count == 0)
             return "";
-        var checksums = model.HashesOnGpu ? ", with checksums" : "";
+        var checksums = model.KeepsVectorsOnGpu ? ", with checksums" : "";
         var vectors = model.KeepsVectorsOnGpu ? ", with vectors" : "";
         return $"; cuda {program.Gpus.Describe(model.Gpus)}{checksums}{vectors}";
     }

@@ -21,7 +21,7 @@ internal sealed class PythonGpus(ModelWorkers workers, GpuPlace? place, Cancella
     {
         Open(process);
         return process.GpuVectors!;
-    }).Place(values, new(model.HashesOnGpu, cancellation));
+    }).Place(values, new(model.KeepsVectorsOnGpu, cancellation));
 
     /// <summary>Makes a process use its GPU, unless it does already, and returns the GPU's description.</summary>
     /// <exception cref="InputException">The GPU cannot be used.</exception>

@@ -128,6 +128,6 @@ internal sealed class WorkerStorage : VectorStorage
 }
 
 /// <summary>The experiment to which a <see cref="WorkerStorage"/> belongs. Several experiments may share a worker.</summary>
-/// <param name="HashesOnGpu">See <see cref="PythonModel.HashesOnGpu"/>.</param>
+/// <param name="HashesOnGpu">See <see cref="PythonModel.KeepsVectorsOnGpu"/>.</param>
 /// <param name="Cancellation">Its token.</param>
 internal sealed record VectorOwner(bool HashesOnGpu, CancellationToken Cancellation);

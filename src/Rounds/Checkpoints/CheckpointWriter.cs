@@ -1,5 +1,4 @@
 using System.Text;
-using Starling.Experiments.RunDirectory;
 
 namespace Starling.Rounds.Checkpoints;
 

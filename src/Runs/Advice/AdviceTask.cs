@@ -68,7 +68,7 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
             yield return "network: missing; describe the links in this section, or pass measured links with --links.";
         (string Key, bool IsSet)[] others =
         [
-            ("participation", file.Participation.Kind != "full"),
+            ("participation", file.BuiltIn.Participation != "full"),
             (file.Schedule is null ? "availability" : "schedule", !TimeSetup.TakesAllOf(file)),
             ("local.partial_work", file.Local.PartialWork is not null),
             ("hierarchy", file.Hierarchy is not null),

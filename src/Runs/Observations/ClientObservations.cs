@@ -92,7 +92,7 @@ internal static class ClientObservations
     {
         { Devices: not null, Schedule: not null } => " See the columns late and lost in clients.csv.",
         { Schedule: not null } or { HasExternalClients: true } => "",
-        { Participation.Kind: "trace" } => " This is determined by the trace in the participation section.",
+        { BuiltIn.Participation: "trace" } => " This is determined by the trace in the participation section.",
         _ => " Use more rounds, or more participants per round, to reach every client.",
     };
 

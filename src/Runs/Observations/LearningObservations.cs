@@ -212,7 +212,7 @@ internal static class LearningObservations
 
     // What more rounds tell of the data. A trace may not have so many.
     private static string Price(ObservedRun run, int rounds) =>
-        run.Experiment.Participation.Kind != "trace" && run.Privacy?.After(run.Records.Count) is { } now
+        run.Experiment.BuiltIn.Participation != "trace" && run.Privacy?.After(run.Records.Count) is { } now
             ? $", which raises epsilon from {Number(now.Epsilon)} to {Number(run.Privacy.After(rounds)!.Epsilon)}"
             : "";
 

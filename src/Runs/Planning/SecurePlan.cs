@@ -17,7 +17,7 @@ internal static class SecurePlan
             stay += $", so {(holders < clients ? "at least" : "about")} {share} of the rounds will be discarded";
         }
 
-        var isFixed = setup.Experiment.Participation.Kind is "full" or "uniform" && setup.Time is not { TakesAll: false };
+        var isFixed = setup.Experiment.BuiltIn.Participation is "full" or "uniform" && setup.Time is not { TakesAll: false };
         return $"{(isFixed ? "" : "up to ")}{clients} clients, {stay}; quantization step {grid.Step:G2}; "
             + $"{NumberFormat.Bytes(course.Up(0) - rounds.Integers)} up and {NumberFormat.Bytes(course.Down(0))} down "
             + "of overhead per participant";

@@ -18,6 +18,16 @@ internal sealed class KnownRuns
     /// <summary>Number of run directories.</summary>
     public int Count => _runs.Count;
 
+    /// <summary>The runs that have been read so far.</summary>
+    public IReadOnlyList<StoredRun> All
+    {
+        get
+        {
+            lock (_lock)
+                return [.. _runs.Values];
+        }
+    }
+
     /// <summary>Reads the runs of a name that have started or ended since the last look.</summary>
     public void Refresh(string name)
     {

@@ -5,6 +5,6 @@ namespace Starling.Runs.Views;
 /// <param name="Views">Its clients, links and times; null in its first seconds.</param>
 internal sealed record RunDetails(IReadOnlyList<string> Observations, RunViews? Views)
 {
-    /// <summary>The observations with their severities and topics. Earlier versions ignore this, and do not write it.</summary>
+    /// <summary>The observations with their severities and topics. Stored records may lack it.</summary>
     public IReadOnlyList<RunFinding>? Findings { get; init; }
 }

@@ -45,6 +45,7 @@ internal sealed class ExperimentsService(
         AcceptsCode = submissions.Catalogue.CodeLoader is not null,
         ReadsGraphs = true,
         ReadsAllGraphs = true,
+        Version = BuildIdentity.Version,
         Builds = { request.WantsBuilds ? await builds.List() : [] },
     };
 

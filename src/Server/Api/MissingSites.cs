@@ -11,7 +11,7 @@ internal sealed class MissingSites(ExperimentStore store, IGrainFactory grains)
     /// <summary>Returns whole sentences.</summary>
     public async Task<List<string>> Explain(ExperimentInfo info)
     {
-        var count = info.Submission.CountExternalClients();
+        var count = info.Submission.ExternalClients;
         var obstacles = new SiteRecords(store.Records, info.Id).ListObstacles();
         List<string> reasons = [.. obstacles.Take(MaxObstacles).Select(entry => entry.Value.Describe(entry.Key))];
         var clients = Enumerable.Range(Math.Max(0, info.Submission.Clients - count), Math.Min(count, MaxClients));
@@ -43,7 +43,7 @@ internal sealed class MissingSites(ExperimentStore store, IGrainFactory grains)
             int[] joined = clients.Count == 0 ? [] : [.. new SiteRecords(store.Records, id).ListJoined().Where(clients.Contains)];
             if (joined.Length == 0 || store.Submission(id) is not { } submission)
                 return [];
-            return await grains.FindConnected(id, joined, Reports.Configuration.IsDecentralised(submission.ResolvedOrText));
+            return await grains.FindConnected(id, joined, Runs.Keys.Configuration.IsDecentralised(submission.Resolved));
         }
         catch (Exception e) when (e is StorageException or NewerVersionException)
         {

@@ -77,7 +77,7 @@ internal static class ProtoMapping
         Algorithm = info.Submission.Algorithm,
         Clients = (uint)info.Submission.Clients,
         Parameters = (ulong)info.Submission.Parameters,
-        Decentralised = Reports.Configuration.IsDecentralised(info.Submission.ResolvedOrText),
+        Decentralised = Runs.Keys.Configuration.IsDecentralised(info.Submission.Resolved),
     };
 
     /// <summary>The last message to the clients of an experiment that is over.</summary>

@@ -14,13 +14,13 @@ internal sealed class SiteDirectory(ExperimentStore store, IGrainFactory grains)
     public Task<SiteView[]> List(string id) => Task.Run(async () =>
     {
         var submission = store.Submission(ExperimentId.Require(id)) ?? throw ApiProblem.ForUnknownExperiment(id);
-        var count = submission.CountExternalClients();
+        var count = submission.ExternalClients;
         if (count == 0)
             return [];
         int[] clients = [.. Enumerable.Range(Math.Max(0, submission.Clients - count), Math.Min(count, MaxListed))];
         var records = new SiteRecords(store.Records, id);
         var isActive = store.Status(id).IsActive;
-        var areNodes = Reports.Configuration.IsDecentralised(submission.ResolvedOrText);
+        var areNodes = Runs.Keys.Configuration.IsDecentralised(submission.Resolved);
         var connected = isActive ? await grains.FindConnected(id, records.ListJoined(), areNodes) : null;
         var obstacles = records.ListObstacles();
         return clients.Zip(ReadEvents(id, isActive, clients), (client, events) => Describe(client, events, records, connected))

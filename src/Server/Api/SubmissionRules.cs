@@ -30,7 +30,8 @@ internal static class SubmissionRules
             total += file.Length;
         }
 
-        if (files.GroupBy(file => file.Name, StringComparer.OrdinalIgnoreCase).FirstOrDefault(group => group.Skip(1).Any()) is { } twice)
+        var byName = files.GroupBy(file => ResolvedFile.SimplifyName(file.Name), StringComparer.OrdinalIgnoreCase);
+        if (byName.FirstOrDefault(group => group.Skip(1).Any()) is { } twice)
             throw new InputException($"attachment {twice.Key}: two attachments have this name.");
     }
 

@@ -2,7 +2,7 @@ namespace Starling.Server.Assignments;
 
 [SiloPlacement]
 [Reentrant]
-internal sealed class AssignmentGrain(SiloResources silo) : Grain, IAssignmentGrain, IHandoverGrain
+internal sealed class AssignmentGrain(SiloResources silo) : Grain, IAssignmentGrain
 {
     // Null while the broadcast or the experiment is not here.
     private readonly Dictionary<RoundAddress, Backlog?> _atWork = [];
@@ -74,12 +74,7 @@ internal interface IAssignmentGrain : IGrainWithStringKey
     /// <summary>Whether it is working on its assignment in a round.</summary>
     [Alias("IsAt")]
     Task<bool> IsAt(RoundAddress round);
-}
 
-/// <summary>The same grain, on silos that can hand blocks over. Key: the silo's address.</summary>
-[Alias("starling.IHandoverGrain")]
-internal interface IHandoverGrain : IGrainWithStringKey
-{
     /// <summary>Gives up blocks of its assignment in a round, as <see cref="Backlog.HandOver"/> does; none if it has not begun.</summary>
     /// <param name="to">What the silo that is done can do.</param>
     [Alias("HandOver")]

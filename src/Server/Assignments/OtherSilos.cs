@@ -17,7 +17,7 @@ internal sealed class OtherSilos(StateCodec codec, SiloResources silo, IGrainFac
     /// <param name="to">What the silo that is done can do.</param>
     public async Task<int[]> HandOver(string at, RoundAddress round, Speed to, Task assignment)
     {
-        var blocks = grains.GetGrain<IHandoverGrain>(at).HandOver(round, to);
+        var blocks = grains.GetGrain<IAssignmentGrain>(at).HandOver(round, to);
         blocks.Ignore();
         await Task.WhenAny(blocks, assignment);
         return blocks.IsCompletedSuccessfully ? await blocks : [];

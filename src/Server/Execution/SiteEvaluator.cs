@@ -25,8 +25,7 @@ internal sealed class SiteEvaluator(LoadedExperiment experiment, AggregatorConte
             awaited => context.Waiting.ForEvaluation(round, awaited[0]),
             cancellation));
         Pooled = SiteMessages.PoolMetrics(_setup.SiteMetrics, replies);
-        const string dropped = "A silo of an earlier version has dropped the metrics.";
-        return [.. clients.Zip(replies, (client, reply) => reply.Evaluation ?? new(client, 0, [], reply.Failure ?? dropped))];
+        return [.. clients.Zip(replies, (client, reply) => reply.Evaluation ?? new(client, 0, [], reply.Failure))];
     }
 
     // A client has one request at a time, and with an asynchronous schedule it is training whenever a round ends.

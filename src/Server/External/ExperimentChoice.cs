@@ -21,7 +21,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         List<string> paused = [];
         foreach (var id in silo.Store.Active().Where(id => silo.Store.Status(id).IsActive))
         {
-            if (TryReadSubmission(id) is not { } submission || submission.CountExternalClients() == 0 || !IsInvited(submission))
+            if (TryReadSubmission(id) is not { } submission || submission.ExternalClients == 0 || !IsInvited(submission))
                 continue;
             if (CanRun(id, submission))
                 runnable.Add(id);
@@ -56,7 +56,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
     private bool CanRun(string id, Submission submission) =>
         submission is { Program: not null, ProgramName: null } || silo.Experiments.Code.CanRun(id, submission);
 
-    private static bool IsExternal(Submission submission, uint client) => submission.CountExternalClients() is > 0 and var count
+    private static bool IsExternal(Submission submission, uint client) => submission.ExternalClients is > 0 and var count
         && (submission.Clients == 0 || (client >= submission.Clients - count && client < submission.Clients));
 
     private Submission? TryReadSubmission(string id)

@@ -135,7 +135,7 @@ internal sealed class FederationService(
         // An experiment that is over is not loaded: its inputs may be gone, and its code must not run again.
         if (await ReadStatus(id) is { IsActive: false } status)
         {
-            RequireExternal(id, hello.Client, submission.Clients - submission.CountExternalClients(), submission.Clients);
+            RequireExternal(id, hello.Client, submission.Clients - submission.ExternalClients, submission.Clients);
             return CreateAdmission(null, status);
         }
 

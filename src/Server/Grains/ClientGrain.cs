@@ -1,7 +1,7 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// One client of a federated experiment, if there are external clients, an earlier silo or <c>--client-grains</c>. Other synchronous runs
+/// One client of a federated experiment, if there are external clients or <c>--client-grains</c>. Other synchronous runs
 /// bypass it: <see cref="AssignedRounds"/> sends their clients to each silo in batches, which saves messages and copies of the model.
 /// </summary>
 [PreferLocalPlacement]

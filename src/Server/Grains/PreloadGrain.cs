@@ -2,7 +2,7 @@ namespace Starling.Server.Grains;
 
 [SiloPlacement]
 [Reentrant]
-internal sealed class PreloadGrain(SiloResources silo) : Grain, IPreloadGrain, ICapacityGrain
+internal sealed class PreloadGrain(SiloResources silo) : Grain, IPreloadGrain
 {
     // Whoever needs the experiment loads it again, and reports why that fails.
     public Task Load(string experiment)
@@ -14,13 +14,4 @@ internal sealed class PreloadGrain(SiloResources silo) : Grain, IPreloadGrain, I
     public Task Unload(string experiment) => Task.Run(() => silo.Experiments.Forget(experiment));
 
     public Task<SiloCapacity> DescribeCapacity() => Task.FromResult(silo.DescribeCapacity());
-}
-
-/// <summary>Loads an experiment's data and model on a silo before the first request arrives. The grain key is the silo's address.</summary>
-[Alias("starling.IPreloadGrain")]
-internal interface IPreloadGrain : IGrainWithStringKey
-{
-    [Alias("Load")]
-    [OneWay]
-    Task Load(string experiment);
 }

@@ -1,7 +1,5 @@
 namespace Starling.Server.Grains;
 
-/// <remarks>The type and its interface keep their old names in messages, so that silos of different versions stay compatible.</remarks>
-[GrainType("worker")]
 [SiloPlacement]
 [Reentrant]
 internal sealed class SiloGrain(Transfers transfers) : Grain, ISiloGrain

@@ -3,9 +3,6 @@ namespace Starling.Server.Health;
 /// <summary>What Orleans' probes and its membership table say about another active silo. Not thread-safe.</summary>
 internal sealed class PeerHealth(MembershipEntry entry)
 {
-    /// <summary>Ends the name of a silo that updates its IAmAlive time every second, without Orleans' back-off after an error.</summary>
-    public const string NameSuffix = " heartbeat-1s";
-
     /// <summary>Orleans suspects a silo after this many missed probes. It sends the last of them through a third silo.</summary>
     public const int MissedProbes = 3;
 
@@ -60,9 +57,8 @@ internal sealed class PeerHealth(MembershipEntry entry)
             return;
         }
 
-        // A silo of an earlier version may take a minute to write again after an outage of the whole database.
         _unchanged++;
-        if (_silence <= ProbeSeconds && current.SiloName.EndsWith(NameSuffix, StringComparison.Ordinal))
+        if (_silence <= ProbeSeconds)
             WithoutDatabase++;
     }
 

@@ -1,14 +1,5 @@
 namespace Starling.Server.Messaging;
 
-/// <summary>The aggregator grain, on silos that measure the times of external clients. The grain key is the experiment ID.</summary>
-[Alias("starling.IDispatchObserver")]
-internal interface IDispatchObserver : IGrainWithStringKey
-{
-    /// <summary>Notes an event on the aggregator's clock, so that the clocks of silos need not agree.</summary>
-    [Alias("Observe")]
-    Task Observe(DispatchReport report);
-}
-
 /// <summary>What has just happened to an order for training.</summary>
 internal enum DispatchEvent
 {

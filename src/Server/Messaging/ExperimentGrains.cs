@@ -35,12 +35,7 @@ internal interface IExperimentGrain : IGrainWithStringKey
 
     [Alias("Stopped")]
     Task Stopped(WorkFailure why);
-}
 
-/// <summary>The experiment grain, on silos that record rollbacks in the status. The grain key is the experiment ID.</summary>
-[Alias("starling.IRollbackListener")]
-internal interface IRollbackListener : IGrainWithStringKey
-{
     [Alias("NoteRollback")]
     Task NoteRollback(string note);
 }
@@ -73,17 +68,24 @@ internal interface IAggregatorGrain : IGrainWithStringKey
     [Alias("Finished")]
     [OneWay]
     Task Finished(ClientResult result);
-}
 
-/// <summary>The queue of experiments that are waiting to run, in order of submission. The grain key is 0.</summary>
-[Alias("starling.IQueueGrain")]
-internal interface IQueueGrain : IGrainWithIntegerKey
-{
-    /// <summary>Returns whether a queued experiment may start.</summary>
-    [Alias("MayBegin")]
-    Task<bool> MayBegin(string experiment);
+    /// <summary>
+    /// If the experiment defers commits, abandons its current round, commits the finished ones, and pauses briefly. Call it before silos
+    /// release the experiment's states.
+    /// </summary>
+    [Alias("CommitFinishedRounds")]
+    [ResponseTimeout("00:05:00")]
+    Task CommitFinishedRounds();
 
-    /// <summary>Describes what a queued experiment is waiting for. Empty if it is not waiting.</summary>
-    [Alias("Waiting")]
-    Task<string> Waiting(string experiment);
+    /// <summary>Notes an event on the aggregator's clock, so that the clocks of silos need not agree.</summary>
+    [Alias("Observe")]
+    Task Observe(DispatchReport report);
+
+    /// <summary>Returns <see cref="Waiting"/>, and the names of the experiment's silos.</summary>
+    [Alias("DescribeActivity")]
+    Task<(string Waiting, string[] Silos)> DescribeActivity();
+
+    /// <summary>Interrupts the round and commits the finished ones, because a suspect is about to run alone.</summary>
+    [Alias("YieldToSuspect")]
+    Task YieldToSuspect();
 }

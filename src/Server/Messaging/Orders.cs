@@ -186,7 +186,7 @@ internal sealed record RemoteRequest(
     [property: Id(7)] bool WantsModel,
     [property: Id(8)] int? ReplyLength = null)
 {
-    /// <summary>Identifies the activation of the client's grain that sent it, by its start time. 0 if an earlier version did.</summary>
+    /// <summary>Identifies the activation of the client's grain that sent it, by its start time.</summary>
     [Id(9)]
     public long Sender { get; init; }
 
@@ -231,7 +231,7 @@ internal enum RemoteWork
     /// <summary>Secure aggregation: the client sends one share for each neighbour.</summary>
     Unmask,
 
-    /// <summary>Evaluation on the client's test samples. It has the number of KIND_EVALUATE, which an earlier silo passes on.</summary>
+    /// <summary>Evaluation on the client's test samples. It has the number of KIND_EVALUATE.</summary>
     Evaluate = 7,
 
     /// <summary>The statistics of the training samples. The session answers with those of the client's Ready.</summary>

@@ -10,7 +10,6 @@ namespace Starling.Server.Messaging;
 /// <param name="Stored">The file of an external client's upload; else null.</param>
 /// <param name="IsForeign">Whether the client's kernel signature differs from the server's.</param>
 /// <param name="Lengths">For a node, the encoded size in bytes of its message to each neighbour, by phase; otherwise null.</param>
-/// <param name="ErrorNorm">A copy of the report <c>error_norm</c>, for silos whose version has no <paramref name="Reports"/>.</param>
 /// <param name="Secure">For an external client in secure aggregation, its keys, which replace the upload; otherwise null.</param>
 /// <param name="Reports">The values that its local training reported, or null if there are none.</param>
 [GenerateSerializer]
@@ -28,7 +27,6 @@ internal sealed record ClientResult(
     [property: Id(8)] StoredReply? Stored = null,
     [property: Id(9)] bool IsForeign = false,
     [property: Id(10)] int[]? Lengths = null,
-    [property: Id(11)] double? ErrorNorm = null,
     [property: Id(12)] SecureReply? Secure = null,
     [property: Id(13)] NamedReport[]? Reports = null)
 {
@@ -51,7 +49,6 @@ internal sealed record ClientResult(
         {
             Reports = update.Reply.Reports?.Select(report => new NamedReport(report.Key, [.. report.Value.Numbers], report.Value.IsRow))
                 .ToArray(),
-            ErrorNorm = update.Reply.Reports?.GetValueOrDefault(TrainingColumns.ErrorNorm.Name)?.Numbers[0],
             Gradients = update.Reply.Gradients,
             Logged = LoggedMean.ConvertAll(update.Reply.Logged),
         };
@@ -62,8 +59,7 @@ internal sealed record ClientResult(
 
     public RoundReply ToReply() => new(Client, BytesUp, BytesDown, Digest, Lengths)
     {
-        Reports = (Reports ?? (ErrorNorm is { } norm ? [new(TrainingColumns.ErrorNorm.Name, [norm], false)] : null))
-            ?.ToDictionary(report => report.Name, report => new ClientReport([.. report.Numbers], report.IsRow)),
+        Reports = Reports?.ToDictionary(report => report.Name, report => new ClientReport([.. report.Numbers], report.IsRow)),
         HasOtherKernels = IsForeign,
         Samples = Samples,
         Gradients = Gradients,

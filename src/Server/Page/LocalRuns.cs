@@ -167,7 +167,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         var content = (folder.Path, Stamp.From(folder));
         return _curves.Get(content) ?? _curves.Keep(content, RunCurves.Read(
             Checked(folder.Metrics, MaxMetrics),
-            Reports.Configuration.IsDecentralised(SharedFile.ReadAllText(Checked(folder.Experiment, MaxText)))));
+            Runs.Keys.Configuration.IsDecentralised(SharedFile.ReadAllText(Checked(folder.Experiment, MaxText)))));
     }
 
     private string IdOf(RunFolder folder) => IdentifyRun(root, folder.Path);

@@ -53,7 +53,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     private static ListedRun View(ExperimentInfo info, RunCurves curves)
     {
         var (submission, status) = (info.Submission, info.Status);
-        return ListedRun.From(info.Id, info.Id, status.State, submission.ResolvedOrText, curves) with
+        return ListedRun.From(info.Id, info.Id, status.State, submission.Resolved, curves) with
         {
             Name = submission.Name,
             Algorithm = submission.Algorithm,
@@ -73,7 +73,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         if (next.Count == 0)
             return known;
         return _curves.Keep(id, known.With(RunCurves.From(
-            [.. next.Select(commit => commit.Record)], Reports.Configuration.IsDecentralised(info.Submission.ResolvedOrText))));
+            [.. next.Select(commit => commit.Record)], Runs.Keys.Configuration.IsDecentralised(info.Submission.Resolved))));
     }
 
     public async Task<PageDetails> Details(string id)
@@ -86,7 +86,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     private async Task<PageDetails> ReadDetails(ExperimentInfo info)
     {
         var id = info.Id;
-        var configuration = RunConfiguration.From(info.Submission.ResolvedOrText);
+        var configuration = RunConfiguration.From(info.Submission.Resolved);
         if (info.Status.Phase != ExperimentPhase.Complete)
         {
             return await control.Details(id) is { } details
@@ -107,8 +107,8 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
             return null;
         RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue)).Select(commit => commit.Record)];
         return manifest is null
-            ? StudyRun.Diverged(id, info.Submission.ResolvedOrText, rounds)
-            : StudyRun.From(id, manifest, info.Submission.ResolvedOrText, rounds);
+            ? StudyRun.Diverged(id, info.Submission.Resolved, rounds)
+            : StudyRun.From(id, manifest, info.Submission.Resolved, rounds);
     }
 
     private async Task<RunInputs?> ReadInputs(ExperimentInfo info)
@@ -117,7 +117,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         {
             if (await control.ReadManifest(info) is not { } manifest)
                 return null;
-            return RunInputs.Read(new(info.Id), manifest, info.Submission.ResolvedOrText);
+            return RunInputs.Read(new(info.Id), manifest, info.Submission.Resolved);
         }
         catch (Exception e) when (e is StarlingException or ApiProblem or StorageException or NewerVersionException)
         {

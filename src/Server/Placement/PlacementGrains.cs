@@ -1,9 +1,17 @@
 namespace Starling.Server.Placement;
 
-/// <summary>The queue grain, on silos that give each experiment its own silos. The grain key is 0.</summary>
-[Alias("starling.IPlacementGrain")]
-internal interface IPlacementGrain : IGrainWithIntegerKey
+/// <summary>Starts the waiting experiments in order of submission, and gives each its silos. The grain key is 0.</summary>
+[Alias("starling.IQueueGrain")]
+internal interface IQueueGrain : IGrainWithIntegerKey
 {
+    /// <summary>Returns whether a queued experiment may start.</summary>
+    [Alias("MayBegin")]
+    Task<bool> MayBegin(string experiment);
+
+    /// <summary>Describes what a queued experiment is waiting for. Empty if it is not waiting.</summary>
+    [Alias("Waiting")]
+    Task<string> Waiting(string experiment);
+
     /// <summary>Returns the silos that an experiment should use from its next commit on, or null if it uses all of them.</summary>
     /// <param name="inUse">The addresses of the silos that it uses now. Its memory counts there until a later call omits them.</param>
     [Alias("Place")]
@@ -18,19 +26,15 @@ internal interface IPlacementGrain : IGrainWithIntegerKey
     Task<int> CountPlaces();
 }
 
-/// <summary>The aggregator grain, on silos that know <see cref="IPlacementGrain"/>. The grain key is the experiment ID.</summary>
-[Alias("starling.IPlacedAggregator")]
-internal interface IPlacedAggregator : IGrainWithStringKey
+/// <summary>Manages the experiments in a silo's memory. The grain key is the silo's address.</summary>
+[Alias("starling.IPreloadGrain")]
+internal interface IPreloadGrain : IGrainWithStringKey
 {
-    /// <summary>Returns <see cref="IAggregatorGrain.Waiting"/> and <see cref="SiloSet.Names"/>.</summary>
-    [Alias("DescribeActivity")]
-    Task<(string Waiting, string[] Silos)> DescribeActivity();
-}
+    /// <summary>Loads an experiment's data and model before the first request arrives.</summary>
+    [Alias("Load")]
+    [OneWay]
+    Task Load(string experiment);
 
-/// <summary>The preload grain, on silos that know <see cref="IPlacementGrain"/>. The grain key is the silo's address.</summary>
-[Alias("starling.ICapacityGrain")]
-internal interface ICapacityGrain : IGrainWithStringKey
-{
     [Alias("DescribeCapacity")]
     Task<SiloCapacity> DescribeCapacity();
 
@@ -68,13 +72,4 @@ internal sealed record SiloCapacity(
 
     /// <summary>The number of experiments that it runs at a time.</summary>
     public int Places => Math.Max(MinPlaces, Threads);
-}
-
-/// <summary>The aggregator grain, on silos that count losses. The grain key is the experiment ID.</summary>
-[Alias("starling.IGuardedAggregator")]
-internal interface IGuardedAggregator : IGrainWithStringKey
-{
-    /// <summary>Interrupts the round and commits the finished ones, because a suspect is about to run alone.</summary>
-    [Alias("YieldToSuspect")]
-    Task YieldToSuspect();
 }

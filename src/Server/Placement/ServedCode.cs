@@ -12,7 +12,7 @@ namespace Starling.Server.Placement;
 internal sealed record ServedCode(
     [property: Id(0)] string? CodeHash, [property: Id(1)] string? EarlierHash, [property: Id(2)] bool AcceptsCode)
 {
-    /// <summary>The version of each of the user's assemblies. Null if there are none, and for a silo of an earlier version.</summary>
+    /// <summary>The version of each of the user's assemblies. Null if there are none.</summary>
     [Id(3)]
     public Dictionary<string, string>? Assemblies { get; init; }
 

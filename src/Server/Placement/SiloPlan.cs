@@ -62,7 +62,7 @@ internal sealed class SiloPlan(TimeProvider time)
     /// <summary>Says what an experiment waits for. It is empty if the experiment may run.</summary>
     public string DescribeWait(string id) => _entries.GetValueOrDefault(id) is { Home: null } entry ? entry.Wait : "";
 
-    /// <inheritdoc cref="IPlacementGrain.Place"/>
+    /// <inheritdoc cref="IQueueGrain.Place"/>
     public SiloSet? Place(string id, string[] inUse)
     {
         if (!_entries.TryGetValue(id, out var entry))
@@ -81,7 +81,7 @@ internal sealed class SiloPlan(TimeProvider time)
         return new(addresses, [.. chosen.Select(silo => silo.Capacity.Name)]);
     }
 
-    /// <summary>See <see cref="IPlacementGrain.Exclude"/>. Call <see cref="Update"/> next.</summary>
+    /// <summary>See <see cref="IQueueGrain.Exclude"/>. Call <see cref="Update"/> next.</summary>
     public bool Exclude(string id, string address)
     {
         if (!_entries.TryGetValue(id, out var entry))

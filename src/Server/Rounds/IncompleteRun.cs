@@ -99,7 +99,7 @@ internal static class IncompleteRun
     {
         Folders.DeleteTree(folder.Path);
         Directory.CreateDirectory(folder.Path);
-        AtomicFile.Write(folder.Experiment, submission.ResolvedOrText);
+        AtomicFile.Write(folder.Experiment, submission.Resolved);
         new MetricsCsv(folder.Metrics, commits.ConvertAll(commit => commit.Record)).Dispose();
     }
 }

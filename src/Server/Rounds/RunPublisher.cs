@@ -18,6 +18,8 @@ internal static class RunPublisher
         })]);
         CompletedRecords.FlushResult(silo.Store.Records, id);
         silo.Store.SecureSums(id).DeleteBefore(run.NextRound);
+
+        // A list of experiments has no findings, but it shows the remark.
         return result with { Remark = string.Join(' ', [result.Remark, .. RunFinding.ListTexts(SiteSummary.ListFindings(run))]).Trim() };
     });
 
@@ -92,6 +94,7 @@ internal static class RunPublisher
             ClientColumns = [.. SiteSummary.ListColumns(run)],
             Sites = setup is { HasExternalClients: true, TestBed: null } ? SiteSummary.ListSites(run) : null,
             Silos = SiloComparison.ReadInputs(store, run.Experiment.Id, submission),
+            SubmittedVersion = submission?.Release ?? Releases.Unknown,
             SubmittedCommit = submission?.SourceCommit ?? BuildIdentity.UnknownCommit,
             SiteUpdates = setup.HasExternalClients ? SiteSummary.CountUpdates(run) : null,
         };

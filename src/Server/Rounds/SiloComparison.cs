@@ -32,8 +32,12 @@ internal static class SiloComparison
     }
 
     /// <summary>Returns what the workers of all silos have noted, also before the experiment was last loaded.</summary>
-    public static IEnumerable<RunFinding> ListWorkerFindings(ExperimentStore store, string id) => RunFinding.CreateAll(
-        Severities.Warning, Topics.PlugIn, SiloReport.ReadAll(store.Records, id).SelectMany(report => report.WorkerNotes ?? []));
+    public static IEnumerable<RunFinding> ListWorkerFindings(ExperimentStore store, string id) =>
+        SiloReport.ReadAll(store.Records, id).SelectMany(report => (RunFinding[])
+        [
+            .. RunFinding.CreateAll(Severities.Misleading, Topics.PlugIn, report.WorkerFaults ?? []),
+            .. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, report.WorkerNotes ?? []),
+        ]);
 
     /// <summary>Merges reports, and describes their differences. The order of the reports has no effect.</summary>
     /// <param name="submitted">The hashes of the files that the submitter's import has read, or null.</param>
@@ -45,7 +49,10 @@ internal static class SiloComparison
         return new(
             withFiles.Length == 0 ? null : MergeFiles(withFiles).CreateRecord(earlier: null),
             [.. signatures],
-            [.. DescribeKeys(sorted), .. DescribeFiles(withFiles, submitted ?? new Dictionary<string, string>())]);
+            [.. DescribeKeys(sorted), .. DescribeFiles(withFiles, submitted ?? new Dictionary<string, string>())])
+        {
+            CorrectedFromRound = reports.Min(report => report.CorrectedFromRound),
+        };
     }
 
     private static IEnumerable<string> DescribeKeys(SiloReport[] reports) =>

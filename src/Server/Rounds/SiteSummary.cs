@@ -1,4 +1,3 @@
-using Starling.Experiments.RunDirectory;
 using Starling.Training.Evaluation;
 
 namespace Starling.Server.Rounds;

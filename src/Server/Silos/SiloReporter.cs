@@ -19,7 +19,7 @@ internal sealed class SiloReporter(ExperimentStore store, string id, string silo
     /// <summary>Stores the report once the experiment is loaded. Without Python, a difference or a note, there is none.</summary>
     public void ReportSetup(Submission submission, RunSetup setup)
     {
-        var keys = SetupKeys.ListDiffering(submission.Resolved, setup.File.Text);
+        var keys = submission.LacksDefaults ? [] : SetupKeys.ListDiffering(submission.Resolved, setup.File.Text);
         var signature = setup.File.NeedsProgram ? setup.File.Program?.PythonSignature : null;
         var assemblies = UserAssemblies.ListDiffering(UserAssemblies.ListVersions(setup.Experiment), submission.Assemblies);
         var hasOtherModule = TrialHash.Differ(setup.Architecture.Module?.Trial, submission.Trial);
@@ -32,12 +32,13 @@ internal sealed class SiloReporter(ExperimentStore store, string id, string silo
             {
                 DifferingAssemblies = assemblies.Length > 0 ? assemblies : null,
                 HasOtherModule = hasOtherModule,
+                CorrectedFromRound = Correction.ListChanging(setup).Length > 0 ? store.RoundsDone(id) + 1 : null,
             };
             _isOutdated = true;
             Save();
         }
 
-        setup.Experiment.PlugInRun?.WatchNotes(ReportNotes);
+        setup.Experiment.PlugInRun?.WatchFindings(ReportFindings);
     }
 
     /// <summary>Adds what a worker has opened. The record is written before the result of that worker's call can be committed.</summary>
@@ -54,13 +55,18 @@ internal sealed class SiloReporter(ExperimentStore store, string id, string silo
     }
 
     // The silo that publishes the run may be another one, or may have loaded the experiment again since.
-    private void ReportNotes(IReadOnlyList<string> notes)
+    private void ReportFindings(IReadOnlyList<RunFinding> findings)
     {
         lock (_lock)
         {
-            if (notes.Count <= (_report!.WorkerNotes?.Count ?? 0))
+            if (findings.Count <= (_report!.WorkerNotes?.Count ?? 0) + (_report.WorkerFaults?.Count ?? 0))
                 return;
-            _report = _report with { WorkerNotes = notes };
+            var faults = RunFinding.ListTexts(findings.Where(finding => finding.Severity == Severities.Misleading));
+            _report = _report with
+            {
+                WorkerNotes = [.. RunFinding.ListTexts(findings).Except(faults)],
+                WorkerFaults = faults.Length > 0 ? faults : null,
+            };
             _isOutdated = true;
             TrySave();
         }
@@ -80,7 +86,7 @@ internal sealed class SiloReporter(ExperimentStore store, string id, string silo
 
     private void Save()
     {
-        if (MatchesSubmission && _report is { PythonSignature: null, WorkerNotes: null })
+        if (MatchesSubmission && _report is { PythonSignature: null, WorkerNotes: null, CorrectedFromRound: null })
             return;
 
         // A stopped experiment is also loaded to fetch its files, which must not change what is known about its rounds.

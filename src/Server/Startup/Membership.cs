@@ -31,6 +31,7 @@ internal static class Membership
         if (options.Cluster is not { } member)
             return silo.Alone(options.HasDashboard);
         silo.Join(member, options.ConnectionString!).AddMonitor().AddInboundGate();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(new BuildGuard(options.ConnectionString!));
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinWatch>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LeaveCluster>();
         return identity.Certificate is { } certificate ? silo.UseTls(certificate, tls => Encrypt(tls, identity)) : silo;
@@ -61,8 +62,7 @@ internal static class Membership
         .UseAdoNetClustering(table => (table.Invariant, table.ConnectionString) = ("Npgsql", ForMembership(database)))
         .ConfigureEndpoints(member.Address, member.SiloPort, member.GatewayPort)
         .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (member.Name, ServiceName))
-        .Configure<SiloOptions>(options =>
-            options.SiloName = $"{LargeRecords.SiloPrefix}{member.Address}:{member.SiloPort}{PeerHealth.NameSuffix}")
+        .Configure<SiloOptions>(options => options.SiloName = BuildGuard.NameSilo(member))
         .Configure<ClusterMembershipOptions>(members =>
         {
             members.MaxJoinAttemptTime = _maxJoin;

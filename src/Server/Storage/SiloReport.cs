@@ -8,20 +8,27 @@ namespace Starling.Server.Storage;
 internal sealed record SiloReport(
     string Silo, IReadOnlyList<string> DifferingKeys, string? PythonSignature, IReadOnlyList<OpenedFile>? Files)
 {
-    // Earlier silos refuse to delete, clean up or roll back an experiment with an unknown table, but ignore an unknown owner.
     private const int Owner = 1;
 
-    /// <summary>Its assemblies that differ from those of the submission, or null. Earlier versions ignore them.</summary>
+    /// <summary>Its assemblies that differ from those of the submission, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? DifferingAssemblies { get; init; }
 
-    /// <summary>Whether its module's trial had another result than the submission's. Earlier versions ignore it.</summary>
+    /// <summary>Whether its module's trial had another result than the submission's.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOtherModule { get; init; }
 
-    /// <summary>The notes of its Python workers during the rounds, or null. Earlier versions ignore them.</summary>
+    /// <summary>The notes of its Python workers during the rounds, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? WorkerNotes { get; init; }
+
+    /// <summary>The hidden state that they found in a run which may continue with it, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? WorkerFaults { get; init; }
+
+    /// <summary>If the experiment lacks a correction, the first round, 1-based, that this silo computes with it; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? CorrectedFromRound { get; init; }
 
     /// <summary>Reads the reports of an experiment. No result depends on them, so one that cannot be read is left out.</summary>
     public static SiloReport[] ReadAll(IRecordStore records, string id) =>

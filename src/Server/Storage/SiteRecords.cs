@@ -94,7 +94,7 @@ internal sealed class SiteRecords(IRecordStore records, string id)
 /// <param name="GetsModel">Whether it may download the final model.</param>
 internal sealed record JoinedSite(string? Name, int Samples, bool GetsModel)
 {
-    /// <summary>What it has joined with, oldest first. Earlier versions ignore this, and do not write it.</summary>
+    /// <summary>What it has joined with, oldest first. Stored records may lack it.</summary>
     public ManifestSiteData[]? Data { get; init; }
 
     /// <summary>A sentence that says that its columns have other names, or null.</summary>
@@ -118,7 +118,7 @@ internal sealed record SiteObstacle(string? Name, bool HasDeclined, string Messa
 /// <param name="Notes">A sentence for each contribution that they lack.</param>
 internal sealed record MergedStatistics(SampleStatistics Values, string[] Notes)
 {
-    /// <summary>What the comparison of the sites found. Earlier versions ignore this, and do not write it.</summary>
+    /// <summary>What the comparison of the sites found. Stored records may lack it.</summary>
     public RunFinding[]? Findings { get; init; }
 }
 

@@ -49,6 +49,11 @@ internal static partial class Log
         + "addresses, and that all use the same certificate or --cluster-authority")]
     public static partial void SilosAwaited(this ILogger log, string silos);
 
+    [LoggerMessage(77, LogLevel.Warning,
+        "Waiting until these silos of another build have stopped: {Silos}. This silo has the build {Build}. Stop all silos before you "
+        + "upgrade any")]
+    public static partial void OtherBuildsAwaited(this ILogger log, string silos, string build);
+
     [LoggerMessage(17, LogLevel.Information, "This silo has joined the cluster")]
     public static partial void Joined(this ILogger log);
 

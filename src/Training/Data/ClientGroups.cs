@@ -48,7 +48,7 @@ internal sealed record ClientGroups(int Count, bool Rotates, int FromRound)
         return data with
         {
             Train = train,
-            Notes = [.. data.Notes, .. DescribeLostClasses(data.Train, train)],
+            Findings = [.. data.Findings, .. RunFinding.CreateNotes(DescribeLostClasses(data.Train, train))],
             Test = data.Test is null ? null
                 : data.Test == data.ClientTests?.Samples ? tests!.Samples
                 : Transform(data.Test, [.. Enumerable.Range(0, data.Test.Count).Select(sample => sample % Count)]),

@@ -71,9 +71,6 @@ internal sealed record TaskDatasets(IReadOnlyDictionary<int, string> Fingerprint
 
     /// <summary>Whether labels were read from the samples, which happens only if the experiment needs them.</summary>
     public bool HasReadLabels { get; init; }
-
-    /// <summary>Whether it has loaders, or labels that were read from the samples. Earlier silos cannot load it then.</summary>
-    public bool IsLater { get; init; }
 }
 
 /// <summary>How a PyTorch <c>DataLoader</c> forms its batches.</summary>

@@ -14,13 +14,12 @@ internal static class ModuleKeys
 
     /// <summary>
     /// The key that marks an experiment whose module earlier versions trained wrongly. It is written only for such a module, so that other
-    /// experiments keep their hashes and their earlier clients. A stored experiment without it continues with the earlier arithmetic.
+    /// experiments keep their hashes and their earlier clients. A stored experiment that lacks it gets a finding.
     /// </summary>
     public static Option Semantics { get; } = new(
         "python_semantics", OptionKind.Integer, "Set by Starling for a module that has BatchNorm, needs whole batches or has a mean loss.")
     {
         IsLater = true,
-        IsRecorded = true,
         Min = Corrected,
         Max = ForBatchNorm,
     };

@@ -60,8 +60,7 @@ internal sealed class TorchSource(string name, utils.data.Dataset train, utils.d
             tests = tests.WithClasses(classes);
         }
 
-        RunFinding[] findings = [.. CheckRepetition(fields)];
-        return new(samples, tests) { Notes = RunFinding.ListTexts(findings), Findings = findings };
+        return new(samples, tests) { Findings = [.. CheckRepetition(fields)] };
     }
 
     private static Dataset ReadSplit(DatasetReader reader, SampleFields fields, SampleField? labelField, SampleField? input)

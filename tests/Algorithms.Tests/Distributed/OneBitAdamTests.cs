@@ -10,7 +10,7 @@ public sealed class OneBitAdamTests
     private static readonly AdamRule _rule = new(0.9, 0.99, 1e-3, false);
     private static readonly Quadratic[] _functions = Quadratics.Heterogeneous(N, D);
 
-    public static TheoryData<TensorGrouping, ServerChunks, TensorPadding> Layouts => new()
+    public static TheoryData<Enum, Enum, Enum> Layouts => new()
     {
         { TensorGrouping.Flat, ServerChunks.One, TensorPadding.None },
         { TensorGrouping.Flat, ServerChunks.Workers, TensorPadding.None },
@@ -34,9 +34,9 @@ public sealed class OneBitAdamTests
 
     [Theory]
     [MemberData(nameof(Layouts))]
-    public void MomentaAreConserved_OnTheWorkersAndOnTheServer(TensorGrouping tensors, ServerChunks chunks, TensorPadding padding)
+    public void MomentaAreConserved_OnTheWorkersAndOnTheServer(Enum tensors, Enum chunks, Enum padding)
     {
-        var run = Start(new(Warmup, tensors, chunks, padding));
+        var run = Start(new(Warmup, (TensorGrouping)tensors, (ServerChunks)chunks, (TensorPadding)padding));
         var (fed, applied, magnitude) = (new double[D], new double[D], new double[D]);
         for (var t = 1; t <= 60; t++)
         {
@@ -67,9 +67,9 @@ public sealed class OneBitAdamTests
 
     [Theory]
     [MemberData(nameof(Layouts))]
-    public void Workers_HoldWhatTheServerHeld_AndVIsFrozen(TensorGrouping tensors, ServerChunks chunks, TensorPadding padding)
+    public void Workers_HoldWhatTheServerHeld_AndVIsFrozen(Enum tensors, Enum chunks, Enum padding)
     {
-        var run = Start(new(Warmup, tensors, chunks, padding));
+        var run = Start(new(Warmup, (TensorGrouping)tensors, (ServerChunks)chunks, (TensorPadding)padding));
         float[] frozen = [];
         for (var t = 1; t <= 30; t++)
         {

@@ -1,7 +1,7 @@
 namespace Starling.Algorithms.Tests.Harness;
 
 /// <summary>A decentralised run in memory: everything goes through the codec as in a real run.</summary>
-public sealed class GossipRun
+internal sealed class GossipRun
 {
     private readonly GossipRuntime _runtime;
     private readonly IReadOnlyList<IObjective> _nodes;
@@ -89,7 +89,7 @@ public sealed class GossipRun
             var reply = Repeated(() => _runtime.Send(_rows[i], _nodes[i], Task(phase, i)));
             Replace(i, reply.Row);
             messages[i] = reply.Message;
-            BytesSent[i] += (long)messages[i].Length * w.OutDegree(i);
+            BytesSent[i] += (long)messages[i].Length * Receivers.Count(w, i);
         }
 
         for (var i = 0; i < _rows.Length; i++)

@@ -1,7 +1,7 @@
 namespace Starling.Algorithms.Tests.Harness;
 
 /// <summary>Mixing matrices of fixed graphs, and mixing by hand.</summary>
-public static class Graphs
+internal static class Graphs
 {
     private static readonly Kind<MixingSchedule, Nodes>[] _kinds =
     [

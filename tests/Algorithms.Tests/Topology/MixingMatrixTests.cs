@@ -17,16 +17,16 @@ public sealed class MixingMatrixTests
     {
         var w = Graphs.Build("star", new(5, default)).First;
 
-        Assert.Equal((4, 4, 1, 1), (w.InDegree(0), w.OutDegree(0), w.InDegree(3), w.OutDegree(3)));
+        Assert.Equal((4, 4, 1, 1), (w.InDegree(0), Receivers.Count(w, 0), w.InDegree(3), Receivers.Count(w, 3)));
         Assert.Equal(8, w.Messages);
     }
 
     [Fact]
-    public void Report_CountsBytesOfAllEdges()
+    public void Report_CountsTheMessagesOfAllEdges()
     {
         var report = TopologyReport.Of(Graphs.Build("ring", new(16, default)));
 
-        Assert.Equal(16L * 4 * 2 * 4 * 650, report.BytesPerRound(4 * 650, phases: 4));
+        Assert.Equal(16 * 2, report.Messages);
         Assert.True(report.Symmetric && report.Fixed);
         Assert.Null(report.Note);
     }
@@ -36,6 +36,6 @@ public sealed class MixingMatrixTests
     {
         var w = new MixingMatrix([[new(0, 1)], [new(0, 0.5f), new(1, 0.5f)], [new(0, 0.5f), new(2, 0.5f)]]);
 
-        Assert.Equal((0, 2, 1, 0), (w.InDegree(0), w.OutDegree(0), w.InDegree(1), w.OutDegree(1)));
+        Assert.Equal((0, 2, 1, 0), (w.InDegree(0), Receivers.Count(w, 0), w.InDegree(1), Receivers.Count(w, 1)));
     }
 }

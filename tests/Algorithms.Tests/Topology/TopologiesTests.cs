@@ -142,7 +142,7 @@ public sealed class TopologiesTests
     {
         var w = Graphs.Build("random-regular", new(nodes, _key), ("degree", degree)).First;
 
-        Assert.All(Enumerable.Range(0, nodes), i => Assert.Equal((degree, degree), (w.InDegree(i), w.OutDegree(i))));
+        Assert.All(Enumerable.Range(0, nodes), i => Assert.Equal((degree, degree), (w.InDegree(i), Receivers.Count(w, i))));
         Assert.True(w.IsSymmetric());
     }
 

@@ -46,14 +46,14 @@ public sealed class CostTuningTests : IDisposable
     }
 
     [Fact]
-    public async Task OnlyANewSweep_HasARowOfUploads()
+    public async Task ASweepOfAnyFormat_HasARowOfUploads()
     {
         Assert.Matches(@"uploads +41\.\d kB +83\.\d kB", await RunAsync("--vary data.clients=2,4"));
 
-        (StudyFile.Read(_folder["study"])! with { Format = StudyFile.FormatWithoutRatios }).Write(_folder["study"]);
+        (StudyFile.Read(_folder["study"])! with { Format = 9 }).Write(_folder["study"]);
 
-        Assert.DoesNotContain("uploads", await RunAsync("--vary data.clients=2,4"));
-        Assert.Contains("remove --tune-seeds", await RunAsync($"--vary data.clients=2,4 {Rates} --tune-seeds 2", 2));
+        Assert.Contains("uploads", await RunAsync("--vary data.clients=2,4"));
+        Assert.Equal(StudyFile.NewestFormat, StudyFile.Read(_folder["study"])!.Format);
     }
 
     [Theory]

@@ -70,23 +70,26 @@ public sealed class GraphSweepTests : IDisposable
     }
 
     [Fact]
-    public async Task AStoredSweepOnATorus_Verifies_AndKeepsItsGapWhenItIsRepeated()
+    public async Task AStoredSweepOnATorus_Verifies_AndKeepsItsPlacement_ExceptInAnAddedArm()
     {
         var stored = SourceTree.Path("tests/stored/d3be95b8-graphs/study.zip");
         await System.IO.Compression.ZipFile.ExtractToDirectoryAsync(stored, _folder["stored"]);
-        Directory.Move(_folder["stored/repeated"], Study);
+        var (arm, added) = (_folder["stored/code/gossip.yaml"], _folder["stored/code/added.yaml"]);
+        File.WriteAllText(added, File.ReadAllText(arm).Replace("dfedavg", "dfedsam"));
         var graphs = $"topology={{kind: torus}},{{kind: sequence, path: '{_folder["stored/code/cycle.csv"]}'}}";
-        string[] command = ["run", _folder["stored/code/gossip.yaml"], "--seeds", "2", "--vary", graphs, "--vary", "data.partition.classes_per_client=2,3"];
+        string[] options = ["--vary", graphs, "--vary", "data.partition.classes_per_client=2,3", "--out", _folder["stored"]];
 
-        var (code, output, error) = await Captured.RunAsync("verify", stored, "--runs", "8");
-        await RunAsync([.. command, "--out", Study]);
-        await RunAsync([.. command, "--out", _folder["new"]]);
+        var verified = await Captured.RunAsync("verify", stored, "--runs", "8");
+        var continued = await Captured.RunAsync(["run", arm, added, "--seeds", "3", .. options]);
 
-        Assert.True(code == ExitCode.Done, output + error);
-        Assert.Contains("a client's place in the graph", error);
-        Assert.Equal(0.05, double.Parse(ReadRows("sweep/runs.csv")[^1]["spectral_gap"]), tolerance: 1e-4);
-        Assert.DoesNotContain("neighbourhood_distance", ReadRows("sweep/runs.csv")[0].Keys);
-        Assert.True(double.Parse(ReadRows("new/runs.csv")[^1]["spectral_gap"]) > 0.2);
+        Assert.True(verified.Code == ExitCode.Done, verified.Out + verified.Error);
+        Assert.Contains("a client's place in the graph", verified.Error);
+        Assert.True(continued.Code == ExitCode.Done, continued.Error);
+        Assert.Equal(2, continued.Error.Split("it keeps topology.placement: index. To use the current ones, choose another directory with --out").Length);
+        Assert.Equal((0, 6), (CountShuffled("gossip"), CountShuffled("added")));
+
+        int CountShuffled(string name) => Directory.GetFiles(_folder["stored"], "experiment.yaml", SearchOption.AllDirectories)
+            .Select(File.ReadAllText).Count(text => text.Contains($"name: {name}") && text.Contains("shuffled-nodes"));
     }
 
     private Dictionary<string, string>[] ReadRows(string name)

@@ -1,5 +1,3 @@
-using Starling.Reports.Planning;
-
 namespace Starling.Client.Tests.Commands;
 
 [Integration]

@@ -48,6 +48,18 @@ public sealed class HostileServerTests : IAsyncLifetime
         Assert.DoesNotContain(Directory.GetDirectories(_folder.Path, "*", SearchOption.AllDirectories), path => path.EndsWith(".tmp", StringComparison.Ordinal));
     }
 
+    // Such a server would train with other defaults and without the latest corrections.
+    [Theory]
+    [InlineData("submit")]
+    [InlineData("run")]
+    public async Task AServerOfAnEarlierVersion_GetsNoExperiment(string command)
+    {
+        var (code, _, error) = await Captured.RunAsync(command, SourceTree.Path("examples/quickstart.yaml"), "--server", _server.Urls.Single());
+
+        Assert.NotEqual(ExitCode.Done, code);
+        Assert.Contains("this server runs an earlier version; update it to", error);
+    }
+
     private static WebApplication Build()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -70,6 +82,9 @@ public sealed class HostileServerTests : IAsyncLifetime
     /// <summary>Answers with what it was asked for.</summary>
     internal sealed class Service(Script script) : Api.Experiments.ExperimentsBase
     {
+        public override Task<GetPlugInResponse> GetPlugIn(GetPlugInRequest request, ServerCallContext context) =>
+            Task.FromResult(new GetPlugInResponse());
+
         public override Task<Api.Experiment> Get(GetRequest request, ServerCallContext context)
         {
             script.Asked = request.Id;

@@ -111,7 +111,7 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
     {
         var recorded = MetricsCsv.Read(Path.Combine(run, "metrics.csv"));
         var isFloat32 = Manifest.Read(Path.Combine(run, "manifest.json")).HasFloat32Metrics;
-        var experiment = ExperimentFile.Load(Path.Combine(run, "experiment.yaml")).WithMetrics(isFloat32);
+        var experiment = ExperimentFile.Load(Path.Combine(run, "experiment.yaml")) with { KeepsFloat64Metrics = !isFloat32 };
 
         var repeated = TrainFirstTenth(experiment, recorded.Count);
 

@@ -59,15 +59,6 @@ public sealed class ShippedPackages : IDisposable
     /// <summary>The command that gave it to the program.</summary>
     internal string LibtorchCommand { get; }
 
-    /// <summary>Another program on the packages, compiled from the sources in a folder.</summary>
-    internal ShippedTool Compile(string sources)
-    {
-        foreach (var file in (string[])[_folder["study/study.csproj"], _folder["study/nuget.config"], .. Directory.GetFiles(sources, "*.cs")])
-            File.Copy(file, Path.Combine(Directory.CreateDirectory(_folder["other"]).FullName, Path.GetFileName(file)));
-        Run(_folder["other"], "dotnet build -c Release");
-        return new("dotnet", _folder["other/bin/Release/net10.0"], _folder["other/bin/Release/net10.0/study.dll"]);
-    }
-
     /// <summary>Runs commands in a directory that stands for a checkout, with its examples. The packages are in its parent.</summary>
     internal string RunInCheckout(string commands)
     {

@@ -175,31 +175,6 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
         Assert.Equal("2 2\n2 2\n2 4\n2 4\n", output);
     }
 
-    // tests/stored/COMMIT/programs were written against that commit, and never change.
-    [Fact]
-    public async Task ProgramsOfAnEarlierVersion_CompileAndDoWhatTheyDid()
-    {
-        var stored = SourceTree.Path("tests/stored/6918131/programs");
-        var program = packages.Compile(stored);
-        var served = new ServedFolder();
-        await served.InitializeAsync();
-        try
-        {
-            var study = program.Run(_folder.Path, "study", _folder["runs"]);
-            var own = program.Run(_folder.Path, "run", Path.Combine(stored, "fedmine.yaml"), "--set", "rounds=5");
-            Assert.Equal(ExitCode.Done, (await served.RunAsync("submit", Path.Combine(stored, "join.yaml"))).Code);
-            var joined = program.Run(_folder.Path, "join", served.Url, Path.Combine(stored, "mine.npz"), _folder["state"]);
-
-            Assert.Equal((0, File.ReadAllText(Path.Combine(stored, "study.txt"))), (study.Code, study.Output));
-            Assert.EndsWith("bb1282f88ecf21b62498509125f8302be2e5bec8bf831e6ad57f015ea0f0ee34\n", own.Output, StringComparison.Ordinal);
-            Assert.Equal("Complete 4258410d5d742976d8b12f85c29e99813bfa995482e4b7e8a886ceb7ec24559e\n", joined.Output);
-        }
-        finally
-        {
-            await served.DisposeAsync();
-        }
-    }
-
     private ShippedTool Tool(string way) => way switch
     {
         nameof(ShippedPackages.Published) => packages.Published,

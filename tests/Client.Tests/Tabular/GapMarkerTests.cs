@@ -66,7 +66,7 @@ public sealed class GapMarkerTests : TableWorkspace
         const string Keys = $"{Whole}, missing: mean, missing_values: [0]";
 
         Assert.Contains("keep it with data.relabel: { '0': '0' }", string.Concat(Load(Keys).Notes));
-        Assert.Equal(["dropped_class", "erased_column"], Load(Keys).Data.Findings.Select(finding => finding.Topic));
+        Assert.Equal(["dropped_class", "erased_column"], Load(Keys).Data.Findings.Where(finding => finding.Severity != Severities.Note).Select(finding => finding.Topic));
         Assert.Equal([[3], [2], [4]], ReadRows(Load($"{Keys}, relabel: {{ '0': '0' }}").Data.Train));
     }
 

@@ -15,7 +15,7 @@ public sealed class MisleadingResultTests : TableWorkspace
     {
         WriteTable("x,family,label", 200, i => $"{Draw(i)},{"abcd"[i % 4]},{(i < errors ? i + 1 : i) % 2}");
 
-        var findings = Load("clients: 2, categories: auto, test_fraction: 0").Data.Findings;
+        var findings = Load("clients: 2, categories: auto, test_fraction: 0").ListStoredFindings();
 
         Assert.Equal(leaks ? "label_leak" : null, findings.SingleOrDefault()?.Topic);
         Assert.All(findings, finding => Assert.Matches("column 'family' alone .* data.ignore_columns", finding.Text));

@@ -49,7 +49,7 @@ public abstract class TableWorkspace : IDisposable
         output: { directory: runs }
         """);
 
-    protected RunSetup Load(string data, params string[] sets) => ExperimentSetup.Load(ExperimentFile.Load(WriteExperiment(data), sets));
+    private protected RunSetup Load(string data, params string[] sets) => ExperimentSetup.Load(ExperimentFile.Load(WriteExperiment(data), sets));
 
     protected string Reject(string data, params string[] sets) => Assert.Single(Assert.Throws<InputException>(() => Load(data, sets)).Faults);
 

@@ -7,7 +7,7 @@ public sealed class ExperimentIndexTests
     [Theory]
     [InlineData(ExperimentPhase.Complete, false)]
     [InlineData(ExperimentPhase.Cancelled, true)]
-    public void AList_ReadsOnlyWhatCanChange_AndForgetsWhatIsDeleted(ExperimentPhase phase, bool isReadAgain)
+    internal void AList_ReadsOnlyWhatCanChange_AndForgetsWhatIsDeleted(ExperimentPhase phase, bool isReadAgain)
     {
         using var folder = new TempFolder();
         var rows = new CountedReads(new FileRecordStore(folder.Path));

@@ -32,7 +32,7 @@ public sealed class SubmittedCodeTests : IDisposable
     [Theory]
     [InlineData(Role.Admin, null)]
     [InlineData(Role.Client, "1a2b3c4d")]
-    public void Code_IsAcceptedOnlyWithAnAdministratorsToken(Role role, string? token)
+    internal void Code_IsAcceptedOnlyWithAnAdministratorsToken(Role role, string? token)
     {
         var header = new SubmitHeader { ProgramSha256 = _hash, ProgramAttachment = "code.zip" };
         header.Attachments.Add(RunningServer.Announce("code.zip", Zip(["net.py"])));
@@ -83,8 +83,8 @@ public sealed class SubmittedCodeTests : IDisposable
         silo.Store.Add("earlier", stored with { Program = _hash });
         Assert.Equal(builtIn.FinalHash, (await server.End("earlier")).FinalHash);
 
-        var ownAlgorithm = stored.Text.Replace("fedavg", "Own", StringComparison.Ordinal);
-        silo.Store.Add("earlier-own", stored with { Program = _hash, Text = ownAlgorithm });
+        var ownAlgorithm = stored.Resolved.Replace("fedavg", "Own", StringComparison.Ordinal);
+        silo.Store.Add("earlier-own", stored with { Program = _hash, Resolved = ownAlgorithm });
         await Assert.ThrowsAsync<OtherProgramException>(() => silo.LoadAsync("earlier-own").AsTask());
 
         silo.Store.Add("with-code", stored with { Program = _hash, ProgramName = "net.py", ProgramArchive = "code.zip" });

@@ -137,8 +137,19 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     // Without handovers, a round has one order per silo however long it takes.
     private void WithLog(ISiloBuilder silo)
     {
-        EarlierSilo.AddTo(silo, nameof(IHandoverGrain));
+        silo.Services.AddSingleton<IIncomingGrainCallFilter, NoHandovers>();
         silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
+    }
+
+    private sealed class NoHandovers : IIncomingGrainCallFilter
+    {
+        public Task Invoke(IIncomingGrainCallContext context)
+        {
+            if (context.MethodName != nameof(IAssignmentGrain.HandOver))
+                return context.Invoke();
+            context.Result = Array.Empty<int>();
+            return Task.CompletedTask;
+        }
     }
 
     private sealed class NoStates(IRecordStore rows) : ForwardingRows(rows)

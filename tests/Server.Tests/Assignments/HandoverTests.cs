@@ -34,7 +34,7 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
     [InlineData("scaffold", false)]
     public async Task ASiloThatIsDone_TakesOverBlocks_WithTheBitsOfOneProcess(string algorithm, bool isAggregatorLate)
     {
-        _log.After = call => Helped(isAggregatorLate ? IsSecondOrder(call) : call.Method == nameof(IHandoverGrain.HandOver));
+        _log.After = call => Helped(isAggregatorLate ? IsSecondOrder(call) : call.Method == nameof(IAssignmentGrain.HandOver));
 
         var branches = await FirstRounds(algorithm, isAggregatorLate);
 
@@ -56,7 +56,7 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task BlocksWhoseHandoverIsLost_AreDoneOnce()
     {
-        _log.After = call => Lost(call.Method == nameof(IHandoverGrain.HandOver));
+        _log.After = call => Lost(call.Method == nameof(IAssignmentGrain.HandOver));
 
         var branches = await FirstRounds("scaffold", isAggregatorLate: false);
 
@@ -71,16 +71,6 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
         await FirstRounds("scaffold", isAggregatorLate: true);
 
         Assert.Equal(2, Orders.Count(order => order.Message!.Round == 1));
-    }
-
-    [Fact]
-    public async Task WhileASiloOfAnEarlierVersionIsThere_NobodyIsAskedForBlocks()
-    {
-        _ = Wait.Pause(4 * (int)_long.TotalMilliseconds).ContinueWith(_ => Helped(true), TaskScheduler.Default);
-
-        await FirstRounds("fedavg", isAggregatorLate: false, silo => EarlierSilo.AddTo(silo, nameof(IHandoverGrain)));
-
-        Assert.DoesNotContain(_log.Calls, call => call.Method == nameof(IHandoverGrain.HandOver));
     }
 
     private SiloRequest[] Orders => [.. _log.Calls.Select(call => call.Argument).OfType<SiloRequest>()];

@@ -37,7 +37,6 @@ public sealed class ResNetServerTests(SharedHost shared) : IClassFixture<SharedH
         var end = await Task.Run(() => new Joiner(request).Run(CancellationToken.None));
 
         var expected = Digits.InProcess(Yaml.Replace("pooled", $"pooled, cpu_backend: {backend}", StringComparison.Ordinal));
-        Assert.Equal(8, new SubmissionVersions(setup).Choose());
         Assert.Equal(new(JoinEndReason.Complete, expected.FinalHash), end);
     }
 }

@@ -50,8 +50,6 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
         var yaml = Named("oort", rounds: 7) + "\nschedule: { over_selection: 1.5, wait_for: 2 }\navailability: { kind: on-off, on: 3s, off: 1s }";
 
         await AssertSameFiles(shared.Silo, await shared.Silo.Begin(yaml), yaml);
-
-        Assert.Equal(16, VersionOf(yaml));
     }
 
     [Fact]
@@ -154,44 +152,6 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
 
         Assert.Equal(2 * 4, log.Calls.Count(call => call.Order?.At.Round == 2));
     }
-
-    [Fact]
-    public void TheErrorNormOfAnEarlierSilo_IsAReport_AndIsSentToOne()
-    {
-        var at = new RoundAddress("e", 1, 1);
-        var reports = new Dictionary<string, ClientReport> { ["error_norm"] = new([0.5], false) };
-
-        var earlier = new ClientResult(at, 0, 1, null, 0, 0, [], null, ErrorNorm: 0.25).ToReply();
-        var sent = ClientResult.From(at, new(new(0, 0, 0, []) { Reports = reports }, 1, WireBuffer.Of([]), null));
-
-        Assert.Equal((0.25, 0.5), (earlier.Reports!["error_norm"].Numbers.Single(), sent.ErrorNorm));
-    }
-
-    [Fact]
-    public void ExperimentsThatEarlierServersWouldRunWrongly_AreStoredWithALaterVersion()
-    {
-        Assert.Equal([3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5], StateReadingExperiments.Of(rounds: 2).Select(VersionOf));
-        Assert.All(
-            [
-                Digits.Of("zero"), Digits.Of("optex"), Digits.Of("fedvarp").Replace("name: fedvarp }", "name: fedvarp, alpha: 0.5 }"),
-                Digits.Of("fedavg").Replace("[16]", "[16], targets: l1"),
-                Digits.Of("fedavg").Replace("0.05 }", "0.05, privacy: { kind: spider, clip: 1, smoothness: 1, noise_multiplier: 1, delta: 1e-5 } }"),
-            ],
-            yaml => Assert.Equal(7, VersionOf(yaml)));
-        Assert.Equal(10, VersionOf(Digits.Of("scaffold") + "\nattack: { kind: label_flip, count: 1 }"));
-        Assert.Equal(10, VersionOf(Digits.Of("dfedsam") + "\naggregation: { kind: median }"));
-        Assert.Equal(30, VersionOf(Digits.Of("dfedavg").Replace("0.05 }", "0.05, optimizer: { kind: momentum, keep_state: true } }")));
-        Assert.Equal(30, VersionOf(Digits.Of("dpsgd").Replace("0.05 }", "0.05, optimizer: { kind: momentum } }")));
-        Assert.Equal(30, VersionOf(Digits.Of("choco_sgd").Replace("0.05 }", "0.05, schedule: { kind: cosine, clock: step } }")));
-        Assert.Null(VersionOf(Digits.Of("noloco").Replace("0.05 }", "0.05, optimizer: { kind: adam } }")));
-        Assert.Null(VersionOf(Digits.Of("fedvarp")));
-        Assert.All(SixExperiments.Of(rounds: 2), yaml => Assert.Null(VersionOf(yaml)));
-        Assert.All(_topologies, yaml => Assert.Equal(6, VersionOf(yaml)));
-    }
-
-    // The float32 metrics of these MLPs would hide the versions of the other features.
-    private static int? VersionOf(string yaml) => new SubmissionVersions(
-        ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml").WithMetrics(areFloat32: false), ComputeTarget.Host)).Choose();
 
     private static string Named(string name, int rounds) =>
         StateReadingExperiments.Names.Zip(StateReadingExperiments.Of(rounds)).Single(one => one.First == name).Second;

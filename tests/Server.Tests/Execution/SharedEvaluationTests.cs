@@ -80,8 +80,11 @@ public sealed class SharedEvaluationTests : IAsyncLifetime
         var yaml = Digits.Of("fedavg");
         var setup = (await _one.LoadByHand("held", yaml)).Setup;
         var key = EvaluationKey.From(setup);
+
+        // It stands for a value that the silo computes otherwise than the submitter.
+        var resolved = setup.File.Text.Replace("test_fraction: 0.2", "test_fraction: 0.20");
         _one.Store.SetStatus("edited", new(ExperimentPhase.Cancelled, "", null));
-        _one.Store.Add("edited", new(yaml, "edited", 4, DateTimeOffset.UnixEpoch, []) { Resolved = setup.File.Text.Replace("[16]", "[17]") });
+        _one.Store.Add("edited", new(yaml, "edited", 4, DateTimeOffset.UnixEpoch, []) { Resolved = resolved });
 
         // The loss of a new classifier is near ln 10.
         Assert.InRange((await Evaluate("held", key))!.Losses.Average(), 2, 2.6);

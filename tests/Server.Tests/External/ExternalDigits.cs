@@ -21,7 +21,7 @@ internal static class ExternalDigits
     }
 
     /// <summary>Reads what was written.</summary>
-    public static Dataset Read(string path) => DataLoader.LoadOwn(NpzSource.Kind, ("path", path));
+    public static Dataset Read(string path) => OwnSamples.Load(NpzSource.Kind, ("path", path));
 
     /// <summary>Writes the samples of one client.</summary>
     public static string Export(RunSetup setup, int client, string folder)

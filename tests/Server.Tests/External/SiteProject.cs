@@ -32,7 +32,7 @@ public abstract class SiteProject(SiteFixture sites) : IClassFixture<SiteFixture
         return path;
     }
 
-    protected Manifest ReadManifest(string id) => Manifest.Parse(sites.ReadRunFile(id, "manifest.json"), "manifest.json");
+    private protected Manifest ReadManifest(string id) => Manifest.Parse(sites.ReadRunFile(id, "manifest.json"), "manifest.json");
 
     protected string ReadText(string id, string name) => Encoding.UTF8.GetString(sites.ReadRunFile(id, name));
 

@@ -1,4 +1,3 @@
-using Starling.Experiments.Sites;
 using Starling.Server.Tests.External.Privacy;
 using Xunit;
 

@@ -31,10 +31,10 @@ public sealed class TestBedTests(SiteFixture sites) : SiteProject(sites)
             Assert.All(ends, end => Assert.Equal(simulated.FinalHash, end.Message));
             var (expected, real) = (simulated.Records[^1], ReadRound(id));
             Assert.Equal((expected.TrainLoss, expected.BytesDown, expected.Gradients), (real.TrainLoss, real.BytesDown, real.Gradients));
-            Assert.Equal((21, 3), (Sites.Silo.Store.Submission(id)!.Version, ReadManifest(id).SiteUpdates!.Count));
+            Assert.Equal(3, ReadManifest(id).SiteUpdates!.Count);
             Assert.All(Sites.Silo.Store.Commit(id, 3)!.Measured!, time => Assert.True(time.Compute > 0));
             Assert.Contains("compute_seconds", ReadText(id, "clients.csv"));
-            Assert.True(Simulator.Verify(Fetch(id), default).Agrees);
+            Assert.True(new RunRepetition(Fetch(id), "verify", catalogue: null).VerifyComplete(share: null, default).Agrees);
             var kept = Directory.GetFileSystemEntries(Sites[$"state/{id}-0"]).Select(Path.GetFileName).Where(name => name != "3.masked");
             Assert.Equal(["experiment.yaml", "lock", "samples.sha256"], kept.Order());
         }));

@@ -243,8 +243,7 @@ public sealed class GrainCallTests : IDisposable
 
     private Task<TestSilo> Start() => TestSilo.Start(_folder.Path, silo =>
     {
-        EarlierSilo.AddTo(silo);
-        silo.Services.AddSingleton(new ExecutionOptions(UsesClientGrains: false) { UsesNodeGrains = true });
+        silo.Services.AddSingleton(new ExecutionOptions(UsesClientGrains: true) { UsesNodeGrains = true });
         silo.Services.AddSingleton(_log);
         silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
     });

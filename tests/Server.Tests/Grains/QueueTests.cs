@@ -62,18 +62,6 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact(Timeout = 120_000)]
-    public async Task BesideAnEarlierSilo_ExperimentsAreAdmitted_ButGetNoSilosOfTheirOwn()
-    {
-        await using var silo = await TestSilo.Start(_folder.Path, builder => EarlierSilo.AddTo(builder, nameof(IPlacementGrain)));
-        var id = await silo.Begin(Digits.Of("fedavg", rounds: 100_000));
-
-        await silo.Reach(id, 1);
-
-        Assert.Null(await silo.Grains.GetGrain<IPlacementGrain>(0).Place(id, []));
-        Assert.Equal(_places, await silo.Grains.GetGrain<IPlacementGrain>(0).CountPlaces());
-    }
-
-    [Fact(Timeout = 120_000)]
     public async Task AnInterruption_IsAPause_UnlessTheExperimentWasCancelled()
     {
         await using var silo = await TestSilo.Start(_folder.Path);

@@ -49,7 +49,7 @@ public sealed class SpreadRunsTests : IAsyncLifetime, IDisposable
         await Wait.Until(() => One.Store.RoundsFinished(first) >= rounds && One.Store.RoundsDone(second) > 0, "both continue");
 
         Assert.NotSame(Assert.Single(FindSilosOf(first)), Assert.Single(FindSilosOf(second)));
-        Assert.Single((await One.Grains.GetGrain<IPlacedAggregator>(first).DescribeActivity()).Silos);
+        Assert.Single((await One.Grains.GetGrain<IAggregatorGrain>(first).DescribeActivity()).Silos);
         await One.Grains.GetGrain<IExperimentGrain>(second).Cancel();
         await Wait.Until(() => FindSilosOf(first).Length == 2, "it has the silo back");
         rounds = One.Store.RoundsFinished(first) + 2;

@@ -76,24 +76,22 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, 1)]
-    [InlineData(true, 2 * Piece)]
-    [InlineData(true, (2 * Piece) + 3)]
-    [InlineData(false, (2 * Piece) + 3)]
-    public async Task ATransfer_ArrivesWhole_FromASiloThatAnswersWithArraysToo(bool hasPieces, int length)
+    [InlineData(1)]
+    [InlineData(2 * Piece)]
+    [InlineData((2 * Piece) + 3)]
+    public async Task ATransfer_ArrivesWhole(int length)
     {
         var content = new byte[length];
         new Random(length).NextBytes(content);
         var payload = new Payload(WireBuffer.Of(content));
         Payload.Join([payload, new(WireBuffer.Of(new byte[Piece]))]);
         var sent = Sent(payload);
-        sent.Transfer = hasPieces ? sent.Transfer : sent.Transfer! with { HasPieces = false };
 
         await _other.Resources.Transfers.Open(sent);
 
         Assert.Equal(content, sent.Buffer.Bytes.ToArray());
         Assert.Equal(content, payload.Buffer.Bytes.ToArray());
-        Assert.Equal([hasPieces ? "ReadChunk" : "Read"], _log.Calls.Where(call => call.Grain is ITransferGrain).Select(call => call.Method).Distinct());
+        Assert.Equal(["ReadChunk"], _log.Calls.Where(call => call.Grain is ITransferGrain).Select(call => call.Method).Distinct());
     }
 
     [Fact]
@@ -101,7 +99,7 @@ public sealed class TransferTests : IAsyncLifetime
     {
         var address = _one.Of<ILocalSiloDetails>().SiloAddress.ToParsableString();
 
-        var failure = await Assert.ThrowsAsync<OrleansException>(() => _other.Grains.GetGrain<ITransferGrain>(address).Read(-1, 0));
+        var failure = await Assert.ThrowsAsync<OrleansException>(() => _other.Grains.GetGrain<ITransferGrain>(address).ReadChunk(-1, 0));
 
         Assert.Equal(FailureKind.Interrupted, WorkFailure.From(failure).Kind);
     }

@@ -10,7 +10,7 @@ public sealed class ClusterHealthTests
     private readonly MembershipEntry[] _table = [.. Enumerable.Range(0, 3).Select(silo => new MembershipEntry
     {
         SiloAddress = SiloAddress.New(IPAddress.Loopback, 100 + silo, 1 + silo),
-        SiloName = $"silo{PeerHealth.NameSuffix}",
+        SiloName = "silo",
         Status = SiloStatus.Active,
     })];
 
@@ -52,16 +52,6 @@ public sealed class ClusterHealthTests
 
         Assert.Empty(Dead);
         Assert.All(_silos, silo => Assert.Empty(silo.Text));
-    }
-
-    [Fact]
-    public void ASiloOfAnEarlierVersion_IsNotRemovedForALateHeartbeat()
-    {
-        _table[0].SiloName = "silo";
-
-        Run(70, hasDatabase: silo => silo != 0);
-
-        Assert.Empty(Dead);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ namespace Starling.Server.Tests.Messaging;
 
 public sealed class WorkFailureTests
 {
-    public static TheoryData<FailureKind, Exception> Failures => new()
+    public static TheoryData<Enum, Exception> Failures => new()
     {
         { FailureKind.Interrupted, new IOException("The disk is full.") },
         { FailureKind.Interrupted, new NpgsqlException("The database is away.") },
@@ -27,11 +27,11 @@ public sealed class WorkFailureTests
 
     [Theory]
     [MemberData(nameof(Failures))]
-    public void WhatPasses_IsToldFromWhatDoesNot(FailureKind kind, Exception e)
+    public void WhatPasses_IsToldFromWhatDoesNot(Enum kind, Exception e)
     {
         var failure = WorkFailure.From(e);
 
-        Assert.Equal((kind, kind == FailureKind.Damaged ? 7 : 0), (failure.Kind, failure.Round));
+        Assert.Equal(((FailureKind)kind, kind is FailureKind.Damaged ? 7 : 0), (failure.Kind, failure.Round));
         Assert.Contains(e.Message, failure.Reason, StringComparison.Ordinal);
     }
 

@@ -114,7 +114,7 @@ public sealed class CrashGuardTests
         server.Add("suspect", _nodes, LossRecord.Empty.AddLoss(1) with { Count = 2, Trial = TrialStage.Suspended });
         await server.Start(UseNodeGrains);
         await Wait.Until(() => server.Calls.Calls.DistinctBy(call => call.Order?.At.Experiment).Count() == 3, "both are in round 1");
-        var suspect = server.Silo.Grains.GetGrain<IGuardedAggregator>("suspect");
+        var suspect = server.Silo.Grains.GetGrain<IAggregatorGrain>("suspect");
 
         // The suspect loads its run again, and finds that it has lost another silo.
         server.Calls.Before = call => call.Method == "MayContinue" ? begin.Task : Task.CompletedTask;
@@ -126,17 +126,6 @@ public sealed class CrashGuardTests
         server.Calls.Drops = _ => false;
         await server.RunToEnd();
         Assert.Equal([Digits.InProcess(_nodes).FinalHash], server.Store.All().Select(id => server.Store.Status(id).FinalHash).Distinct());
-    }
-
-    [Fact]
-    public async Task BesideASiloOfAnEarlierVersion_LossesFailNothing()
-    {
-        await using var server = new CrashingSilo();
-        server.Add("suspect", _small, CrashingSilo.Suspect with { Count = 2, Trial = TrialStage.Limited });
-
-        await server.Start(silo => EarlierSilo.AddTo(silo, nameof(IGuardedAggregator)));
-
-        Assert.Equal(ExperimentPhase.Complete, (await server.Silo.End("suspect")).Phase);
     }
 
     // A test can hold a round open by dropping the results of grains.

@@ -48,7 +48,6 @@ internal sealed class CrashingSilo : IAsyncDisposable
             Clock.AddToServices(silo.Services);
             configure?.Invoke(silo);
         });
-        await Wait.Until(() => Silo.Resources.Cluster.AllConfirm(typeof(IHolderGrain)), "the silo can defer commits");
     }
 
     /// <summary>Restarts the silo after each crash, until no experiment is active.</summary>

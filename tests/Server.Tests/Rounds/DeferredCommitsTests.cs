@@ -132,7 +132,7 @@ public sealed class DeferredCommitsTests : IAsyncLifetime, IDisposable
         public Task Invoke(IIncomingGrainCallContext context)
         {
             var call = context.Invoke();
-            if (context.MethodName == nameof(IDeferringAggregator.CommitFinishedRounds))
+            if (context.MethodName == nameof(IAggregatorGrain.CommitFinishedRounds))
                 Received.TrySetResult();
             return call;
         }

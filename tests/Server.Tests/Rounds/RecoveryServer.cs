@@ -41,8 +41,6 @@ internal sealed class RecoveryServer : IAsyncDisposable
                 configure?.Invoke(services);
             },
         });
-        var cluster = server.Running.Server.Services.GetRequiredService<ClusterView>();
-        await Wait.Until(() => cluster.AllConfirm(typeof(IHolderGrain)), "the silo knows its own version");
         return server;
     }
 

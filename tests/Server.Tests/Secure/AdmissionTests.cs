@@ -56,20 +56,4 @@ public sealed class AdmissionTests : IDisposable
         }
     }
 
-    // Earlier versions leave a document of version 2 alone, and say that they need an update.
-    [Fact]
-    public async Task ExperimentWithSecureSums_IsStoredAsNewerForEarlierServers_AndOthersAreNot()
-    {
-        await using var server = await RunningServer.Start(_folder.Path);
-        var rows = new FileRecordStore(_folder["experiments"]);
-
-        string[] ids = [await SubmitLinear(_secure), await SubmitLinear(Digits.Of("fedavg"))];
-        await server.Watch(ids[0]);
-
-        Assert.Equal([true, false], ids.Select(id => DocumentVersion.IsNewer(rows.Read(new(id, Table.Submission))!.Bytes)));
-        Assert.Equal(ExperimentPhase.Complete, new ExperimentStore(rows).Status(ids[0]).Phase);
-
-        // An MLP would need a later version in both cases.
-        async Task<string> SubmitLinear(string yaml) => (await server.Submit(yaml.Replace("mlp, hidden: [16]", "linear"))).Id;
-    }
 }

@@ -153,7 +153,7 @@ public sealed class TokensTests : IDisposable
     [Theory]
     [InlineData(Role.Client, null)]
     [InlineData(Role.Admin, 1)]
-    public void RoleAndClient_MustFit(Role role, int? client) => Assert.Throws<InputException>(() => Tokens.Create(role, client, null));
+    internal void RoleAndClient_MustFit(Role role, int? client) => Assert.Throws<InputException>(() => Tokens.Create(role, client, null));
 
     [Fact]
     public void ADamagedFile_IsNamed()

@@ -14,17 +14,14 @@ public sealed class DiskCleanerTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task CleanUp_WaitsForEarlierSilos_AndFinishesAfterARestart()
+    public async Task CleanUp_FinishesAfterARestart()
     {
         string id;
-        await using (var silo = await TestSilo.Start(_folder.Path, builder => EarlierSilo.AddTo(builder, nameof(ICleanupGrain))))
+        await using (var silo = await TestSilo.Start(_folder.Path))
         {
             id = await silo.Begin(Digits.Of("fedspeed"));
             await silo.End(id);
-            var deletion = new ExperimentDeletion(silo.Resources, silo.Grains, NullLogger<ExperimentDeletion>.Instance);
 
-            Assert.False(silo.Of<DiskCleaner>().Sweep(CancellationToken.None));
-            Assert.Contains("update all silos", (await Assert.ThrowsAsync<ApiProblem>(() => deletion.Delete(id, null))).Message);
             Assert.Contains(Table.Client, silo.Store.Records.Tables(id));
         }
 

@@ -107,29 +107,6 @@ public sealed class RowStoreTests
     }
 
     [PostgresFact]
-    public void PiecesWait_WhileASiloThatWouldTakeThemForDamagedIsAlive()
-    {
-        using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
-        PostgresSchema.Migrate(source);
-        var rows = new PostgresRecordStore(source, most: 5, piece: 2);
-        Execute("INSERT INTO starling_cluster VALUES ('c')");
-        Execute("INSERT INTO starling_silo VALUES ('c', '10.0.0.1', 11111, 1, 'rows-2 10.0.0.1:11111', 'new', 3, 30000, NULL, now(), now())");
-        Execute("INSERT INTO starling_silo VALUES ('c', '10.0.0.2', 11111, 1, 'Silo_a1b2c', 'old', 3, 30000, NULL, now(), now())");
-
-        Assert.Contains("earlier version are updated: old:11111", Assert.Throws<IOException>(() => rows.Write(_key, new byte[6])).Message);
-        Assert.Null(rows.Read(_key));
-        Execute("UPDATE starling_silo SET status = 6 WHERE host = 'old'");
-        rows.Write(_key, new byte[6]);
-        Assert.Equal(6, rows.Read(_key)!.Bytes.Length);
-
-        void Execute(string sql)
-        {
-            using var command = source.CreateCommand(sql);
-            command.ExecuteNonQuery();
-        }
-    }
-
-    [PostgresFact]
     public void ARowInPieces_IsReplacedAndDeletedWithThem()
     {
         using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());

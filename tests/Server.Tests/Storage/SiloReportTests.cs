@@ -19,29 +19,25 @@ public sealed class SiloReportTests
 
     [Integration]
     [Fact]
-    public async Task ASiloThatLoadsOtherKeys_IsNamed_OnlyIfTheExperimentIsActive()
+    public async Task ASilo_TrainsTheResolvedFile_AndTheReportsOfOthersReachTheManifest()
     {
         using var folder = new TempFolder();
         await using var server = await RunningServer.Start(folder.Path);
         var silo = server.Server.Services.GetRequiredService<SiloResources>();
         var same = await server.End((await server.Submit(Yaml)).Id);
-        var submission = silo.Store.Submission(same.Id)!;
+        var withoutBias = await server.End((await server.Submit(Yaml.Replace("kind: linear", "kind: linear, bias: false"))).Id);
         silo.Store.SetStatus("other", new(ExperimentPhase.Cancelled, "", null));
-        silo.Store.Add("other", submission with { Resolved = submission.Resolved.Replace("  bias: true", "  bias: false") });
+        silo.Store.Add("other", silo.Store.Submission(same.Id)! with { Resolved = silo.Store.Submission(withoutBias.Id)!.Resolved });
+        new SiloReport("b", ["model.base_sha256"], null, null).Add(silo.Store.Records, "other");
 
-        await silo.LoadAsync("other");
-        Assert.Empty(SiloReport.ReadAll(silo.Store.Records, "other"));
-        silo.Experiments.Forget("other");
         await server.Experiments.ResumeAsync(new() { Id = "other" });
         var other = await server.End("other");
 
-        Assert.StartsWith($"The value of model.bias on silo {Environment.MachineName} differs", other.Message);
-        Assert.Equal(other.Message, other.Notes[^1]);
-        Assert.Equal(same.FinalHash, other.FinalHash);
-        Assert.False(other.MixedKernels);
+        Assert.Equal(withoutBias.FinalHash, other.FinalHash);
+        Assert.StartsWith("The value of model.base_sha256, the hash of the frozen tensors, on silo b differs", other.Notes[^1]);
         Assert.Empty(SiloReport.ReadAll(silo.Store.Records, same.Id));
         using var http = server.Http();
-        Assert.Contains(other.Message, await http.GetStringAsync("/v1/experiments/other/files/manifest.json"));
+        Assert.Contains(other.Notes[^1], await http.GetStringAsync("/v1/experiments/other/files/manifest.json"));
 
         await server.Experiments.DeleteAsync(new() { Id = "other" });
         Assert.Empty(SiloReport.ReadAll(silo.Store.Records, "other"));

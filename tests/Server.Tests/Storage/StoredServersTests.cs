@@ -37,7 +37,7 @@ public sealed class StoredServersTests : IDisposable
     public async Task AClientOfAnEarlierVersion_GoesOnWithItsTokenAndState(string version, string hash)
     {
         _folder.Copy(SourceTree.Path($"tests/stored/{version}/joined"));
-        var samples = DataLoader.LoadOwn(NpzSource.Kind, ("path", _folder["mine.npz"]));
+        var samples = OwnSamples.Load(NpzSource.Kind, ("path", _folder["mine.npz"]));
         await using var server = await RunningServer.Start(_folder.Path);
 
         var end = await new Joiner(new(server.Server.GrpcUrl, "", 3, samples, _folder["state"])

@@ -36,7 +36,7 @@ public sealed class StoredSiteStatisticsTests() : StoredSiteServer("4f601473")
         foreach (var name in (string[])["sites-done", "sites", "sites-waiting"])
             Assert.Equal(SitesHash, (await WaitForEnd(server, name)).FinalHash);
         Assert.Equal("3c0edc31e07f2415a26fc7637498b5fa0110c66db9f91159cf4af230fd375b7e", (await WaitForEnd(server, "served-table")).FinalHash);
-        Assert.Contains("declined", (await control.Get(FindId("sites-declined"))).Status.Message);
+        await Wait.Until(async () => (await control.Get(FindId("sites-declined"))).Status.Message.Contains("declined"), "the refusal is shown");
         Assert.All(commits, commit => Assert.Equal(commit.Value, File.ReadAllBytes(commit.Key)));
     }
 

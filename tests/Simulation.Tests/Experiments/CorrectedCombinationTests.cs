@@ -13,19 +13,20 @@ public sealed class CorrectedCombinationTests
     [InlineData("stale-states", "econtrol", Devices, "schedule={ kind: buffered, size: 2, staleness: { kind: polynomial } }")]
     [InlineData("tracker-shares", "gradient_tracking", "topology={ kind: exponential }", Four)]
     [InlineData("honest-nodes", "dfedavg", "attack={ kind: sign_flip, count: 1 }")]
-    public void StoredRun_KeepsTheRuleThatItStartedWith(string correction, string algorithm, params string[] sets)
+    public void StoredRunWithoutItsCorrection_TrainsAsANewOne_AndHasAFinding(string correction, string algorithm, params string[] sets)
     {
         var experiment = Digits.Of(algorithm, sets);
         var today = ExperimentSetup.Load(experiment);
-        var stored = experiment with { Origin = RunOrigins.ForStoredRun() };
-        var earlier = ExperimentSetup.Load(stored);
-        var resumed = ExperimentSetup.Load(RecordedKeys.Restore(stored, today.File.Text));
+        var earlier = ExperimentSetup.Load(Stored.WithoutCorrections(experiment));
+        var resumed = ExperimentSetup.Load(Stored.WithoutCorrections(experiment) with { Corrections = new([correction]) });
 
         Assert.Contains($"corrections: [{correction}]", today.File.Text);
         Assert.Equal(today.File.Hash, resumed.File.Hash);
-        Assert.Equal(Train(today).Model.ToArray(), Train(resumed).Model.ToArray());
-        Assert.NotEqual(Train(today).Model.ToArray(), Train(earlier).Model.ToArray());
-        Assert.Contains("start a new run", Assert.Single(earlier.Notes.Except(today.Notes)));
+        Assert.Equal(today.Notes, resumed.Notes);
+        Assert.NotEqual(today.File.Hash, earlier.File.Hash);
+        Assert.Equal(Train(today).Model.ToArray(), Train(earlier).Model.ToArray());
+        var finding = Assert.Single(earlier.ListStoredFindings().Except(today.ListStoredFindings()));
+        Assert.Equal((Severities.Misleading, Topics.EarlierVersion), (finding.Severity, finding.Topic));
     }
 
     [Theory]

@@ -115,7 +115,7 @@ public sealed class GradientNormTests : IDisposable
         if (feature.Key == "evaluation.metrics" || _bench.TryAdd(_plain, feature, _ => true) is not { } combination)
             return _otherFeatures.Contains(feature) ? [$"{feature.Set} is rejected"] : [];
         var setup = _bench.TryLoad(combination)!;
-        string[] findings = [.. GradientNormNotes.Collect(setup)];
+        var findings = RunFinding.ListTexts(GradientNormNotes.Collect(setup));
         if (findings.Length == 0 && _noiseOrBias.Any(exemption => Matches(feature, exemption.Pattern)))
             return [];
         var norm = Train(setup);

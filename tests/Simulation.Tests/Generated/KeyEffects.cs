@@ -132,7 +132,7 @@ internal sealed class KeyEffects(Workbench bench)
         public Lazy<string[]> Notes { get; } = new(() => [.. Setup.Notes]);
 
         public Lazy<string[]> Findings { get; } =
-            new(() => [.. SetupFindings.Collect(Setup).Where(finding => finding.Severity != Severities.Advice).Select(finding => finding.Text)]);
+            new(() => [.. Setup.ListStoredFindings().Where(finding => finding.Severity != Severities.Advice).Select(finding => finding.Text)]);
 
         public Lazy<string[]> Idle { get; } = new(() =>
             [.. IdleKeys.List(Setup).Where(idle => idle.Outcome == IdleKey.NoEffect).Select(idle => idle.Key)]);

@@ -27,7 +27,7 @@ public sealed class AutogradRunTests : IDisposable
         Assert.Equal(hash, Run(algorithm, target, parallelism: 2, out _));
         Assert.Equal(hash, Run(algorithm, target, parallelism: 2, out _, interruptAfter: 2));
         Assert.Contains("TorchSharp", Manifest.Read(Path.Combine(directory, "manifest.json")).KernelSignature.Torch, StringComparison.Ordinal);
-        var verified = Simulator.Verify(directory, CancellationToken.None, target);
+        var verified = Stored.Verify(directory, target);
         Assert.Equal((true, true, null), (verified.SameKernels, verified.Agrees, verified.FirstDifference));
     }
 

@@ -91,7 +91,7 @@ public sealed class LocalTrainingTests : IDisposable
     public void ExternalClients_MustKnowTheKeys_AndApplyTheGroups()
     {
         var setup = ExperimentSetup.Load(Digits.Of("fedavg", Doubled, "local.drop_last=true", "local.shuffle=false", "data.clients=1"));
-        var client = ExternalSetup.Load(ExternalConfiguration.Write(setup), setup.Start.ToArray(), setup.Data.Train, ComputeTarget.Host);
+        var client = SiteSetup.Load(ExternalConfiguration.Write(setup), setup.Start.ToArray(), setup.Data.Train, ComputeTarget.Host);
 
         Assert.Equal(["local.groups", "local.drop_last", "local.shuffle"], ExternalConfiguration.LaterKeys(setup));
         Assert.True(client.Runtime.Settings.Local is { SharedGroups: not null, DropLast: true, Shuffle: false });

@@ -194,7 +194,7 @@ public sealed class PartsRunTests : IDisposable
 
         AssertNear(Read(_folder.Path, "expected", "shared"), Read(recorder.Directory, "state", "shared"), 1e-6);
         AssertNear(Read(_folder.Path, "expected", "params"), Read(recorder.Directory, "model", "params"), 1e-6);
-        Assert.True(Simulator.Verify(recorder.Directory, CancellationToken.None).Agrees);
+        Assert.True(Stored.Verify(recorder.Directory).Agrees);
         Assert.Matches(
             "^model[.]parts[.]frozen: none of the tensors .+ is left to train",
             Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of("fedavg", data, module))).Message);

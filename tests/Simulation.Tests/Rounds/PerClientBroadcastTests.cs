@@ -28,7 +28,7 @@ public sealed class PerClientBroadcastTests
     {
         var setup = Load();
         var (runtime, f) = (setup.Federated, ObjectiveOf(setup, 1));
-        var external = ExternalSetup.Load(
+        var external = SiteSetup.Load(
             ExternalConfiguration.Write(setup), setup.Start.ToArray(), setup.Data.Train, ComputeTarget.Host, _catalogue).Runtime.Federated!;
         var (first, server) = runtime.Broadcast(runtime.InitServer(), 1, [1]);
         var sum = runtime.Add(null, setup.UploadOf(1, f.SampleCount, 1, runtime.Local(null, first, 1, f, default).Message), 1);
@@ -39,7 +39,6 @@ public sealed class PerClientBroadcastTests
         Assert.Equal(Upload(runtime, broadcast), Upload(external, new(2, odd, null, 0)));
         Assert.NotEqual(Upload(runtime, broadcast), Upload(external, new(2, even, null, 0)));
         Assert.Equal(OwnBytes, runtime.Received(null, broadcast, 1));
-        Assert.Throws<InvalidOperationException>(() => runtime.Received(null, broadcast));
 
         byte[] Upload(FederatedRuntime client, Broadcast message) => client.Local(null, message, 1, f, default).Message.Bytes.ToArray();
     }
@@ -51,7 +50,7 @@ public sealed class PerClientBroadcastTests
         var broadcast = runtime.Broadcast(runtime.InitServer(), 1, [0]).Message;
 
         Assert.Null(runtime.MessageFor(broadcast, 0));
-        Assert.Equal(4 * Digits.Dim, runtime.Received(null, broadcast));
+        Assert.Equal(4 * Digits.Dim, runtime.Received(null, broadcast, 0));
     }
 
     [Theory]

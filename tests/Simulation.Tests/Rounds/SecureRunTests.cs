@@ -74,7 +74,7 @@ public sealed class SecureRunTests : IDisposable
         Assert.Equal(Rows(whole), Rows(halves));
         Assert.All((string[])["model.npz", "participation.npz", "clients.csv"], name =>
             Assert.Equal(File.ReadAllBytes(Path.Combine(whole.Directory, name)), File.ReadAllBytes(Path.Combine(halves.Directory, name))));
-        Assert.True(Simulator.Verify(halves.Directory, CancellationToken.None).Agrees);
+        Assert.True(Stored.Verify(halves.Directory).Agrees);
         Assert.Contains(records, record => record.Participants > 0 && record.Extra!["silent"] > 0);
         Assert.Equal(records.Sum(record => record.BytesUp), SumOf(Path.Combine(whole.Directory, "clients.csv"), "bytes_up"));
         AssertPlanned(new(whole.Setup!, records, [], []));
@@ -153,7 +153,7 @@ public sealed class SecureRunTests : IDisposable
     {
         var setup = ExperimentSetup.Load(Digits.Of(algorithm, sets));
         var data = setup.Data.Train.Subset(setup.Data.Partition.Samples(2).Span);
-        var outside = ExternalSetup.Load(ExternalConfiguration.Write(setup), setup.Start.ToArray(), data, ComputeTarget.Host);
+        var outside = SiteSetup.Load(ExternalConfiguration.Write(setup), setup.Start.ToArray(), data, ComputeTarget.Host);
         var broadcast = new FederatedServer(setup.Federated).Open(1, [2]);
         var f = setup.ObjectiveOf(new(setup.Architecture, setup.Architecture.CreateNetwork(), setup.Data.Train), 2);
 

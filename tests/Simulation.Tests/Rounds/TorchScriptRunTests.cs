@@ -18,7 +18,7 @@ public sealed class TorchScriptRunTests : IDisposable
 
         Assert.Equal(one, Run(recorder, "parallelism=2"));
         File.Delete(_folder["net.pt"]);
-        var verified = Simulator.Verify(recorder.Directory, CancellationToken.None);
+        var verified = Stored.Verify(recorder.Directory);
 
         Assert.Equal((true, null), (verified.Agrees, verified.FirstDifference));
         Assert.Equal("True", PyTorch.Run(recorder.Directory, """

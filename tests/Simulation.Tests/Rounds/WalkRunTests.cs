@@ -33,7 +33,7 @@ public sealed class WalkRunTests : IDisposable
         Simulator.Resume(interrupted.Directory, rest, CancellationToken.None);
 
         Assert.Equal(whole.Records[^1].StateHash, rest.Records[^1].StateHash);
-        Assert.True(Simulator.Verify(interrupted.Directory, CancellationToken.None).Agrees);
+        Assert.True(Stored.Verify(interrupted.Directory).Agrees);
     }
 
     [Theory]

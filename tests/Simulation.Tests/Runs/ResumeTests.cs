@@ -226,7 +226,7 @@ public sealed class ResumeTests : IDisposable
             File.Create(file).Dispose();
         var message = $"{file}: this file is missing or empty; `starling resume {directory}` regenerates it or tells you what is needed.";
 
-        Assert.Equal(message, Assert.Throws<InputException>(() => Simulator.Verify(directory, CancellationToken.None)).Message);
+        Assert.Equal(message, Assert.Throws<InputException>(() => Stored.Verify(directory)).Message);
         Assert.Equal(message, Assert.Throws<InputException>(() => RunReport.Read(directory)).Message);
         Assert.Equal(message, Assert.Throws<InputException>(() => RunComparison.Load([directory])).Message);
         if (name == "metrics.csv")

@@ -16,7 +16,8 @@ public sealed class StoredRunsTests : IDisposable
         var versions = Directory.GetDirectories(SourceTree.Path("tests/stored")).Where(folder => !File.Exists(Path.Combine(folder, "study.zip")));
         foreach (var hashes in versions.Order().Select(folder => Path.Combine(folder, "final-hashes.csv")))
         {
-            foreach (var cells in File.ReadLines(hashes).Skip(1).Select(line => line.Split(',')))
+            // The run "slots" has a known fault, so its later rounds differ. EarlierRunsTests resumes it.
+            foreach (var cells in File.ReadLines(hashes).Skip(1).Where(line => !line.Contains("/slots/")).Select(line => line.Split(',')))
                 runs.Add(Path.GetRelativePath(SourceTree.Root, Path.Combine(Path.GetDirectoryName(hashes)!, cells[0])), cells[1]);
         }
 
@@ -24,6 +25,7 @@ public sealed class StoredRunsTests : IDisposable
         AddArchive("7d30e77a", "findings", "gap-markers", "measured-devices", "module-inputs", "node-samples");
         AddArchive("5864ecd0", "float32-metrics", "mixed-metrics", "partial-work", "self-loops", "unequal-sizes");
         AddArchive("d3be95b8", "best-early", "best-late", "landscape", "named-nodes", "node-times", "upload-clients");
+        AddArchive("5385dcb8", [.. Directory.GetDirectories(StoredData.Locate("5385dcb8/complete")).Select(Path.GetFileName).Order()!]);
         return runs;
 
         void AddArchive(string version, params string[] names)

@@ -10,7 +10,7 @@ public sealed class VerifyTests : IDisposable
     [Fact]
     public void Verify_OfAnUntouchedRun_IsIdentical()
     {
-        var result = Simulator.Verify(Run(), CancellationToken.None);
+        var result = Stored.Verify(Run());
         Assert.Equal((true, true, null), (result.SameKernels, result.Agrees, result.FirstDifference));
         Assert.Equal(result.RecordedHash, result.FinalHash);
     }
@@ -22,7 +22,7 @@ public sealed class VerifyTests : IDisposable
         var metrics = Path.Combine(directory, "metrics.csv");
         var rows = MetricsCsv.Read(metrics).Select(r => r.Round >= 3 ? r with { StateHash = "0" } : r).ToArray();
         new MetricsCsv(metrics, rows).Dispose();
-        var result = Simulator.Verify(directory, CancellationToken.None);
+        var result = Stored.Verify(directory);
         Assert.Equal((false, 3), (result.Agrees, result.FirstDifference));
     }
 
@@ -36,7 +36,7 @@ public sealed class VerifyTests : IDisposable
         var directory = Run();
         EditMetric(directory, line: 2, column, cell => "1" + cell);
 
-        Assert.Equal(2, Simulator.Verify(directory, CancellationToken.None).FirstDifference);
+        Assert.Equal(2, Stored.Verify(directory).FirstDifference);
     }
 
     // Two processors gave 3.7385814 and 3.7385811 for one run, which is a ratio of 1 + 1e-7.
@@ -50,7 +50,7 @@ public sealed class VerifyTests : IDisposable
         var directory = Run("evaluation.metrics=[gradient_norm, sharpness]");
         ScaleLastMetric(directory, column, factor);
 
-        var result = Simulator.Verify(directory, CancellationToken.None);
+        var result = Stored.Verify(directory);
 
         Assert.Equal((true, agrees), (result.SameKernels, result.Agrees));
         Assert.Equal(hasNote, result.Notes.Any(note => note.StartsWith("The sharpness matches only", StringComparison.Ordinal)));
@@ -64,11 +64,11 @@ public sealed class VerifyTests : IDisposable
         var recorder = new Recorder();
         var experiment = CreateExperiment("evaluation.metrics=[sharpness]");
         new Simulator(TimeProvider.System, target).Run(experiment, recorder, CancellationToken.None);
-        Assert.True(Simulator.Verify(recorder.Directory, CancellationToken.None, target).Agrees);
+        Assert.True(Stored.Verify(recorder.Directory, target).Agrees);
 
         ScaleLastMetric(recorder.Directory, "sharpness", 1 + 1e-7);
 
-        Assert.False(Simulator.Verify(recorder.Directory, CancellationToken.None, target).Agrees);
+        Assert.False(Stored.Verify(recorder.Directory, target).Agrees);
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class VerifyTests : IDisposable
         var path = Path.Combine(directory, "manifest.json");
         var manifest = Manifest.Read(path);
         (manifest with { KernelSignature = manifest.KernelSignature with { Kernels = "another" } }).Write(path);
-        var result = Simulator.Verify(directory, CancellationToken.None);
+        var result = Stored.Verify(directory);
         Assert.Equal((false, true, null), (result.SameKernels, result.Agrees, result.FirstDifference));
     }
 
@@ -108,7 +108,7 @@ public sealed class VerifyTests : IDisposable
         var directory = _folder.Copy(SourceTree.Path("tests/stored/fb81eb63/fedau"), "runs/name/id");
         var recorder = new Recorder();
         Simulator.Resume(directory, recorder, CancellationToken.None);
-        var verified = Simulator.Verify(directory, CancellationToken.None);
+        var verified = Stored.Verify(directory);
 
         Assert.StartsWith("The run started with different kernels", recorder.Setup!.Notes[0], StringComparison.Ordinal);
         Assert.True(Manifest.Read(Path.Combine(directory, "manifest.json")).MixedKernels);
@@ -122,7 +122,7 @@ public sealed class VerifyTests : IDisposable
         var path = Path.Combine(directory, "manifest.json");
         var manifest = Manifest.Read(path);
         (manifest with { Status = "interrupted", Hashes = manifest.Hashes with { Final = null } }).Write(path);
-        Assert.Contains("resume", Assert.Throws<InputException>(() => Simulator.Verify(directory, CancellationToken.None)).Message);
+        Assert.Contains("resume", Assert.Throws<InputException>(() => Stored.Verify(directory)).Message);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -76,10 +76,13 @@ public sealed class TaskFaultTests : IDisposable
     }
 
     [Fact]
-    public void ATakenName_IsRejected()
+    public void ANameThatIsAddedTwice_IsRejected()
     {
-        Assert.Throws<ArgumentException>(() => Catalogue.BuiltIn.AddModel("mlp", _ => Linear(1, 1)));
-        Assert.Throws<ArgumentException>(() => Catalogue.BuiltIn.AddDataset("digits", new TestDataset(1, TestTask.CreateSample)));
+        var data = new TestDataset(1, TestTask.CreateSample);
+        var own = Catalogue.BuiltIn.AddModel("mlp", _ => Linear(1, 1)).AddDataset("digits", data);
+
+        Assert.Throws<ArgumentException>(() => own.AddModel("mlp", _ => Linear(1, 1)));
+        Assert.Throws<ArgumentException>(() => own.AddDataset("digits", data));
     }
 
     private static Catalogue Replace(string field, Func<Tensor> create)

@@ -86,7 +86,7 @@ public sealed class TaskTrainingTests : IDisposable
     [InlineData(true)]
     public void AClassifier_GetsTheHashOfTheSameBuiltInSamples(bool isOfTask)
     {
-        var digits = DataLoader.LoadOwn(DigitsSource.Kind);
+        var digits = OwnSamples.Load(DigitsSource.Kind);
         var dataset = new TestDataset(digits.Count, index =>
         {
             var pixels = new float[64];

@@ -66,20 +66,9 @@ public sealed class DataLoaderTests
     }
 
     [Fact]
-    public void OwnSamples_AreAllOfThemInFileOrder()
-    {
-        var whole = Load(DigitsSource.Kind, ("clients", 1), ("test_fraction", 0.0)).Train;
-
-        Assert.Equal(whole.Sha256, DataLoader.LoadOwn(DigitsSource.Kind).Sha256);
-    }
-
-    [FashionMnistFact]
-    public void OwnSamples_AreThoseForTraining() => Assert.Equal(60_000, DataLoader.LoadOwn(IdxSource.FashionMnist).Count);
-
-    [Fact]
     public void MoreClasses_ChangeNoLabel()
     {
-        var digits = DataLoader.LoadOwn(DigitsSource.Kind);
+        var digits = OwnSamples.Load(DigitsSource.Kind);
 
         Assert.Equal(12, digits.WithClasses(12).Classes);
         Assert.Equal(digits.Labels, digits.WithClasses(12).Labels);

@@ -30,7 +30,6 @@ internal static class ListCommand
             CheckFilter(wanted, count);
             using var connection = server.Connect(parsed);
 
-            // Filtering here also works with servers of earlier versions.
             var listed = connection.List(newest: wanted.Length == 0 ? count : 0, cancellation);
             var matching = listed.Where(experiment => wanted.Length == 0 || wanted.Contains(Word(experiment)));
             var experiments = await ReadAsync(matching.TakeLast(count), cancellation);

@@ -90,16 +90,17 @@ internal static class Instabilities
         const string problem = "the compression error can exceed the vector and is fed back, so training may diverge";
         foreach (var (direction, section) in links)
         {
-            if (section.Kind == "qsgd" && section.Options.Integer("levels") < levels)
+            var kind = experiment.BuiltIn.FindCompressor(section);
+            if (kind == "qsgd" && section.Options.Integer("levels") < levels)
                 yield return $"compression.{direction}.levels: {problem}; use at least {2 * levels} levels for this model";
 
             // Error feedback in Python may be designed for this scale, as that of 1-bit Adam is.
             var mayNeedScale = direction == "up" && PlugInChecks.UsesInPython(experiment, "feeds_error_back");
-            if (section.Kind == "sign" && section.Options["scale"] is "l2" && !mayNeedScale)
+            if (kind == "sign" && section.Options["scale"] is "l2" && !mayNeedScale)
                 yield return $"compression.{direction}.scale: {problem}; use l1";
-            if (section.Kind == "rand_k" && section.Options["unbiased"] is true)
+            if (kind == "rand_k" && section.Options["unbiased"] is true)
                 yield return $"compression.{direction}.unbiased: {problem}; use false";
-            if (hasDuals && (section.Kind, direction) is ("rand_k", _) or ("top_k" or "sign", "up"))
+            if (hasDuals && (kind, direction) is ("rand_k", _) or ("top_k" or "sign", "up"))
             {
                 yield return $"compression.{direction}: error feedback delays some coordinates, which can make the dual variables of "
                     + $"{experiment.Algorithm.Name} diverge; if the loss grows, compress less";

@@ -49,7 +49,7 @@ internal static class SecureSetup
 
     private static int MostParticipants(Experiment experiment, int clients)
     {
-        var isCounted = experiment.Participation.Kind == "uniform";
+        var isCounted = experiment.BuiltIn.Participation == "uniform";
         var drawn = isCounted ? UniformParticipation.Count(experiment.Participation.Options, clients) : clients;
         var more = (decimal)(experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1);
         var most = (int)Math.Min(clients, Math.Ceiling(more * drawn));

@@ -47,8 +47,9 @@ internal static class LandscapeCheck
             { HasPersonalPart: true } => "describes one shared model, but the clients have personal parameters or buffers",
             { Problem.Parts.HasAdapters: true } => "is not supported with LoRA adapters",
             { Architecture.Levels: not null } => "is not supported for a bilevel problem",
-            _ when model.Kind == GameModel.Kind.Name => "is not defined for a game, whose train_loss is the squared norm of its operator",
-            _ when model.Kind == DenseModel.Mlp.Name && model.Options["targets"] is "l1" or "l2" =>
+            _ when setup.Experiment.BuiltIn.Model == GameModel.Kind.Name =>
+                "is not defined for a game, whose train_loss is the squared norm of its operator",
+            _ when setup.Experiment.BuiltIn.Model == DenseModel.Mlp.Name && model.Options["targets"] is "l1" or "l2" =>
                 "needs true gradients, which model.targets replaces with layer-wise errors",
             _ => null,
         };

@@ -33,7 +33,7 @@ internal readonly record struct RoundSizes(int Least, int Most)
 
     /// <summary>The most updates that a round can have: how many clients toss a coin for it is not known beforehand.</summary>
     /// <param name="setup">The experiment, loaded.</param>
-    public static int MostUpdates(RunSetup setup) => setup is { Experiment.Participation.Kind: "uniform" }
+    public static int MostUpdates(RunSetup setup) => setup is { Experiment.BuiltIn.Participation: "uniform" }
         or { Participation: Oort, Time.TakesAll: false }
         ? (setup.Secure?.Drawn ?? setup.Participation).Participants(
             1, [.. Enumerable.Range(0, setup.Clients)], setup.Experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1).Length
@@ -66,7 +66,7 @@ internal readonly record struct RoundSizes(int Least, int Most)
 
     private static IEnumerable<int> CountSelected(RunSetup setup)
     {
-        var rounds = setup.Experiment.Participation.Kind is "full" or "uniform" ? 1 : setup.Experiment.Rounds;
+        var rounds = setup.Experiment.BuiltIn.Participation is "full" or "uniform" ? 1 : setup.Experiment.Rounds;
         return Enumerable.Range(1, rounds).Select(round => setup.Participation.Participants(round).Length);
     }
 }

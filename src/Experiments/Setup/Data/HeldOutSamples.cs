@@ -15,10 +15,8 @@ internal static class HeldOutSamples
     {
         if (experiment.Bilevel is not { } section)
         {
-            return data.Upper is null ? data : data with
-            {
-                Notes = [.. data.Notes, "data: upper-level samples such as client0_upper_X are ignored without a bilevel section."],
-            };
+            const string Ignored = "data: upper-level samples such as client0_upper_X are ignored without a bilevel section.";
+            return data.Upper is null ? data : data.AddNotes(Ignored);
         }
 
         if (data.Upper is not null && section.Samples is not null)

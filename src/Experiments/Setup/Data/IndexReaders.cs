@@ -4,22 +4,22 @@ namespace Starling.Experiments.Setup.Data;
 internal static class IndexReaders
 {
     /// <summary>Whether the place of a client in the graph follows from its index.</summary>
-    public static bool IsGraphByIndex(Experiment experiment, string placement) => experiment.Topology switch
+    public static bool IsGraphByIndex(Experiment experiment, string placement) => experiment.BuiltIn.Topology switch
     {
-        null or { Kind: "complete" or "random-regular" } => false,
-        { Kind: var kind } when experiment.Catalogue.Topologies.Named(kind) == FixedGraphs.Isolated => false,
+        _ when experiment.Topology is null => false,
+        "complete" or "random-regular" or "isolated" => false,
         _ when placement is NodePlacement.Hubs or NodePlacement.Leaves => true,
         _ when placement != NodePlacement.Index => false,
-        { Kind: "erdos-renyi" } => false,
-        { Kind: "pairs", Options: var options } => options["order"] is not "random",
-        { Options: var options } => options[NodeMatching.Option.Name] is not NodeMatching.ByNames,
+        "erdos-renyi" => false,
+        "pairs" => experiment.Topology.Options["order"] is not "random",
+        _ => experiment.Topology.Options[NodeMatching.Option.Name] is not NodeMatching.ByNames,
     };
 
     /// <summary>Whether Starling numbers the nodes of a graph in a pattern, which no user has chosen.</summary>
-    public static bool HasRegularNumbering(KindSection? graph) => graph switch
+    public static bool HasRegularNumbering(Experiment experiment) => experiment.BuiltIn.Topology switch
     {
-        { Kind: "ring" or "grid" or "torus" or "exponential" or "one-peer-exponential" or "star" or "small-world" } => true,
-        { Kind: "pairs", Options: var options } => options["order"] is "circle",
+        "ring" or "grid" or "torus" or "exponential" or "one-peer-exponential" or "star" or "small-world" => true,
+        "pairs" => experiment.Topology!.Options["order"] is "circle",
         _ => false,
     };
 
@@ -40,7 +40,7 @@ internal static class IndexReaders
             ("participation.probabilities", HasUnequalValues<double>(participation, "probabilities")),
             ("participation.then.probabilities", HasUnequalValues<double>(participation["then"] as OptionValues, "probabilities")),
             ("participation.target", HasUnequalValues<double>(participation, "target")),
-            ("participation.path", experiment.Participation.Kind == "trace"),
+            ("participation.path", experiment.BuiltIn.Participation == "trace"),
             ("local.partial_work.per_client", HasUnequalValues<int>(experiment.Local.PartialWork, "per_client")),
             ("devices.seconds", HasUnequalValues<double>(devices?.Options, "seconds")),
             ("devices.path", devices is { Kind: "durations" or "trace" } && HasClientFile(devices.Options)),

@@ -34,7 +34,7 @@ internal static class SamplePreparation
         var by = isGiven
             ? Normalisation.Given(SpreadValues(numbers, data), input, data.Train.IsDouble)
             : Normalisation.Fit(data);
-        List<string> notes = [.. data.Notes];
+        List<string> notes = [];
         if (!isGiven && by.Count <= Shown)
             notes.Add($"data.normalise: {by}");
         if (data.Train.Count > 0 && by.FindBlurred() is >= 0 and var feature)
@@ -44,7 +44,7 @@ internal static class SamplePreparation
                 + $"around {(float)by.Means[feature]} that float32 may have merged its values; subtract a constant from it in the data.");
         }
 
-        return data.Normalised(by) with { Notes = notes };
+        return data.Normalised(by).AddNotes(notes);
     }
 
     // With categories, the user may give values for the numeric columns only.

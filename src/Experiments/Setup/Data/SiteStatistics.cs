@@ -49,7 +49,7 @@ internal sealed class SiteStatistics
     /// <exception cref="InputException">It needs too many.</exception>
     public static SiteStatistics? FindAwaited(Experiment experiment)
     {
-        if (experiment.Data.Source != ExternalSource.Kind.Name)
+        if (experiment.BuiltIn.Source != ExternalSource.Kind.Name)
             return null;
         var awaited = new SiteStatistics(experiment);
         if ((awaited.NeedsMeans && awaited.Width > MaxColumns) || (awaited.NeedsClassCounts && awaited._input.Classes > MaxColumns))

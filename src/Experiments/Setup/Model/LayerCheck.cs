@@ -20,7 +20,7 @@ internal static class LayerCheck
                 $"local.adversarial: {name} compares the outputs of several models on the same inputs; remove this key.");
         }
 
-        if (experiment.Data.Source == "text")
+        if (experiment.BuiltIn.Source == "text")
         {
             throw new InputException(
                 $"data.source: {name} needs one label per sample, but a text sample has many; use another dataset or algorithm.");

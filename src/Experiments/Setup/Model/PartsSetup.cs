@@ -102,7 +102,7 @@ internal static class PartsSetup
         if (layout.Shared.Dim > 0)
             yield break;
         const string alone = "model.parts shares no parameters, so every client trains on its own";
-        if (algorithm.Name != "fedavg")
+        if (experiment.BuiltIn.Algorithm != "fedavg")
             yield return $"algorithm.name: {alone}; use fedavg";
         (string Key, bool IsSet)[] ofMessages =
         [

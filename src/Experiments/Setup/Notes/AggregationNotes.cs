@@ -4,7 +4,10 @@ namespace Starling.Experiments.Setup.Notes;
 internal static class AggregationNotes
 {
     /// <summary>Returns a note if the rule is the plain mean, or is replaced by the median, in some or all rounds.</summary>
-    public static IEnumerable<string> Collect(RunSetup setup)
+    public static IEnumerable<RunFinding> Collect(RunSetup setup) =>
+        RunFinding.CreateAll(Severities.Warning, "aggregation", Describe(setup));
+
+    private static IEnumerable<string> Describe(RunSetup setup)
     {
         if (setup.Runtime.Settings.Aggregation is not { } aggregation)
             yield break;

@@ -6,12 +6,15 @@ namespace Starling.Experiments.Setup.Notes;
 internal static class BookkeepingNotes
 {
     /// <summary>Returns notes on growing errors, and on client states from which the server's mean can drift.</summary>
-    public static IEnumerable<string> CollectNotes(RunSetup setup)
+    public static IEnumerable<RunFinding> Collect(RunSetup setup) =>
+        [.. RunFinding.CreateAll(Severities.Warning, "bias", ListBiases(setup)), .. RunFinding.CreateNotes(ListRisks(setup))];
+
+    private static IEnumerable<string> ListRisks(RunSetup setup)
     {
         var experiment = setup.Experiment;
         var name = experiment.Algorithm.Name;
         var growingErrors = Instabilities.DescribeGrowingErrors(experiment, setup.Problem.Layout.Dim);
-        foreach (var note in ListBiases(setup).Concat(growingErrors))
+        foreach (var note in growingErrors)
             yield return note;
         var isPlugIn = AlgorithmFacts.IsPlugIn(AlgorithmFacts.EntryOf(experiment));
         if (isPlugIn && new RunFacts(setup).WeighsStaleUpdates && setup.Runtime.HasClientState)
@@ -22,7 +25,7 @@ internal static class BookkeepingNotes
     }
 
     /// <summary>Returns the notes that also hold for a run that looks healthy.</summary>
-    public static IEnumerable<string> ListBiases(RunSetup setup)
+    private static IEnumerable<string> ListBiases(RunSetup setup)
     {
         var experiment = setup.Experiment;
         var name = experiment.Algorithm.Name;

@@ -10,19 +10,16 @@ internal static class ConvergenceNotes
     private const double MinWeight = 0.9, MinActiveEdges = 0.5, MinEpsilon = 1e-6, MinStep = 0.5;
     private const int SampledRounds = 50;
 
-    /// <summary>Returns one sentence for each finding.</summary>
-    public static IEnumerable<string> Collect(RunSetup setup)
-    {
-        string?[] notes =
-        [
-            Instabilities.DescribeStrongDecay(setup.Experiment, setup.Local), Instabilities.DescribeZeroRate(setup.Experiment, setup.Local),
-            .. ListBiases(setup), CheckFrozenMoment(setup),
-        ];
-        return notes.OfType<string>();
-    }
+    public static IEnumerable<RunFinding> Collect(RunSetup setup) =>
+    [
+        .. RunFinding.CreateNotes(Instabilities.DescribeStrongDecay(setup.Experiment, setup.Local)),
+        .. RunFinding.CreateNotes(Instabilities.DescribeZeroRate(setup.Experiment, setup.Local)),
+        .. RunFinding.CreateAll(Severities.Warning, "bias", ListBiases(setup)),
+        .. RunFinding.CreateNotes(CheckFrozenMoment(setup)),
+    ];
 
     /// <summary>Returns the notes that also hold for a run that looks healthy.</summary>
-    public static IEnumerable<string> ListBiases(RunSetup setup)
+    private static IEnumerable<string> ListBiases(RunSetup setup)
     {
         string?[] notes =
         [
@@ -35,7 +32,7 @@ internal static class ConvergenceNotes
     /// <summary>Returns a note if sampling leaves most edges of the graph unused, or null.</summary>
     public static string? CheckSampledGossip(RunSetup setup)
     {
-        if (setup is not { Mixing: { IsIsolated: false } mixing, NewExchanges: null, Experiment.Participation.Kind: not "full" })
+        if (setup is not { Mixing: { IsIsolated: false } mixing, NewExchanges: null, Experiment.BuiltIn.Participation: not "full" })
             return null;
         if (EstimateActiveEdges(setup, mixing.First) is not (> 0 and < MinActiveEdges and var share))
             return null;
@@ -45,7 +42,7 @@ internal static class ConvergenceNotes
 
     private static double EstimateActiveEdges(RunSetup setup, MixingMatrix graph)
     {
-        if (setup.Experiment.Participation.Kind == "uniform")
+        if (setup.Experiment.BuiltIn.Participation == "uniform")
         {
             double selected = RoundSizes.MostUpdates(setup);
             return selected / setup.Clients * (selected - 1) / (setup.Clients - 1);
@@ -62,7 +59,7 @@ internal static class ConvergenceNotes
 
     private static string? CheckStaleness(RunSetup setup)
     {
-        var isFedAu = setup.Experiment.Algorithm.Name == FedAu.Entry.Name;
+        var isFedAu = setup.Experiment.BuiltIn.Algorithm == FedAu.Entry.Name;
         if (!new RunFacts(setup).WeighsStaleUpdates || !(isFedAu || setup.NeedsProbabilities))
             return null;
         return "schedule.staleness: it scales down the updates of slow clients, which brings back the bias towards fast clients that "
@@ -72,7 +69,7 @@ internal static class ConvergenceNotes
     // An edge server keeps its share of the cloud's average, but moves only in the rounds in which it has a participant.
     private static string? CheckEdgeServers(RunSetup setup)
     {
-        if (setup.Problem.Hierarchy is not { } hierarchy || setup.Experiment.Participation.Kind == "full")
+        if (setup.Problem.Hierarchy is not { } hierarchy || setup.Experiment.BuiltIn.Participation == "full")
             return null;
         var groups = Enumerable.Range(0, setup.Clients).GroupBy(hierarchy.EdgeOf);
         var selected = RoundSizes.MostUpdates(setup);
@@ -88,7 +85,7 @@ internal static class ConvergenceNotes
     // The probability that none of some clients takes part, or NaN if the participation declares no probabilities.
     private static double EstimateAbsence(RunSetup setup, IEnumerable<int> clients, double selected)
     {
-        var isUniform = setup.Experiment.Participation.Kind == "uniform";
+        var isUniform = setup.Experiment.BuiltIn.Participation == "uniform";
         var absence = 1.0;
         foreach (var (i, client) in clients.Index())
             absence *= 1 - (isUniform ? Math.Min(1, selected / (setup.Clients - i)) : setup.Participation.Probability(client));
@@ -99,7 +96,7 @@ internal static class ConvergenceNotes
     private static string? CheckRareClients(RunSetup setup)
     {
         var algorithm = setup.Experiment.Algorithm;
-        if (algorithm.Name != FedAu.Entry.Name || setup.DeclaredShare(0) is null)
+        if (setup.Experiment.BuiltIn.Algorithm != FedAu.Entry.Name || setup.DeclaredShare(0) is null)
             return null;
         var cutoff = algorithm.Options.IntegerOrNull("interval_cutoff");
         var longest = cutoff ?? setup.Experiment.Rounds;
@@ -121,7 +118,7 @@ internal static class ConvergenceNotes
     private static string? CheckActiveDuals(RunSetup setup)
     {
         var algorithm = setup.Experiment.Algorithm;
-        if (algorithm.Name != FedSpeed.Entry.Name || algorithm.Options["dual_average"] is not "active")
+        if (setup.Experiment.BuiltIn.Algorithm != FedSpeed.Entry.Name || algorithm.Options["dual_average"] is not "active")
             return null;
         if (setup.Local.RateAt(setup.Experiment.Rounds) < setup.Local.LearningRate || RoundSizes.Predict(setup).Least >= setup.Clients)
             return null;
@@ -133,7 +130,7 @@ internal static class ConvergenceNotes
     private static string? CheckFrozenMoment(RunSetup setup)
     {
         var experiment = setup.Experiment;
-        if (experiment.Algorithm.Name != OneBitAdam.Entry.Name || AlgorithmFacts.WarmUp(experiment) >= experiment.Rounds)
+        if (experiment.BuiltIn.Algorithm != OneBitAdam.Entry.Name || AlgorithmFacts.WarmUp(experiment) >= experiment.Rounds)
             return null;
         var hasHiddenLayer = setup.Problem.Layout.Slots.Count(slot => slot.Shape.Count > 1) > 1 && !setup.Data.Train.IsText;
         if (!hasHiddenLayer || experiment.Algorithm.Options.Number("epsilon") >= MinEpsilon)

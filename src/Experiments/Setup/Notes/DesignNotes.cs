@@ -6,14 +6,13 @@ internal static class DesignNotes
     // Sampling a large random graph takes as long as a round.
     private const int MaxSampledGraphs = 64;
 
-    /// <summary>Returns one sentence for each finding.</summary>
-    public static IEnumerable<string> Collect(RunSetup setup)
+    public static IEnumerable<RunFinding> Collect(RunSetup setup)
     {
         string?[] notes =
         [
             CheckGossip(setup), CheckNodeNames(setup), CheckCloud(setup), CheckInitialModels(setup.Experiment), .. CheckAssignments(setup),
         ];
-        return notes.OfType<string>();
+        return RunFinding.CreateAll(Severities.Misleading, "design", notes);
     }
 
     /// <summary>Returns the model that the experiment's clients use.</summary>
@@ -25,7 +24,7 @@ internal static class DesignNotes
         const string Consequence = "so no node can reach the averaged model that is evaluated";
         if (setup.Mixing is not { IsIsolated: false } mixing || setup.NewExchanges is not null)
             return null;
-        if (setup.Experiment.Participation.Kind == "uniform" && RoundSizes.MostUpdates(setup) == 1)
+        if (setup.Experiment.BuiltIn.Participation == "uniform" && RoundSizes.MostUpdates(setup) == 1)
             return $"participation: one node per round has nobody to communicate with, {Consequence}; select more nodes";
         if (mixing.IsFixed)
             return null;

@@ -11,7 +11,7 @@ internal static class GradientNormNotes
     private const string Decay = "weight_decay";
 
     /// <summary>Returns one note for each key that is such a cause, if the metric is requested.</summary>
-    public static IEnumerable<string> Collect(RunSetup setup)
+    public static IEnumerable<RunFinding> Collect(RunSetup setup)
     {
         if (!setup.Experiment.ListLandscapeMetrics().Contains(LandscapeMetrics.GradientNorm))
             return [];
@@ -19,8 +19,9 @@ internal static class GradientNormNotes
         [
             .. ListPenalties(setup.Experiment), .. ListWeights(setup), .. ListUnevaluatedSamples(setup), .. ListChangedSamples(setup),
         ];
-        return causes.Select(cause => $"{cause.Key}: gradient_norm will not approach 0 even if training converges, because {cause.Reason}. "
-            + $"{cause.Remedy}.");
+        var texts = causes.Select(cause =>
+            $"{cause.Key}: gradient_norm will not approach 0 even if training converges, because {cause.Reason}. {cause.Remedy}.");
+        return RunFinding.CreateAll(Severities.Misleading, Topic, texts);
     }
 
     private static IEnumerable<Cause> ListPenalties(Experiment experiment)

@@ -18,7 +18,7 @@ internal sealed record IdleKey(string Key, string Cause)
     public string Text => $"{Key}: {Outcome}, because {Cause}";
 
     /// <summary>Whether it matters to those who read the result. Keys that only observe or serve a run do not.</summary>
-    public bool IsFinding => Key.Split('.')[0] is not ("evaluation" or "output" or "federation");
+    public bool IsStored => Key.Split('.')[0] is not ("evaluation" or "output" or "federation");
 
-    public RunFinding ToFinding() => new(Severity, Topic, Text);
+    public RunFinding ToFinding() => new(IsStored ? Severity : Severities.Note, Topic, Text);
 }

@@ -1,6 +1,6 @@
 namespace Starling.Experiments.Setup.Notes;
 
-/// <summary>The table of keys that are accepted but cannot affect a run. Its notes and its findings both come from here.</summary>
+/// <summary>The table of keys that are accepted but cannot affect a run.</summary>
 internal static class IdleKeys
 {
     public static IdleKey[] List(RunSetup setup)
@@ -12,9 +12,6 @@ internal static class IdleKeys
             .. IdleTimingKeys.List(run), .. IdleGraphKeys.List(setup), .. OfEvaluation(setup), .. OfFederation(setup),
         ];
     }
-
-    public static IEnumerable<RunFinding> ListFindings(RunSetup setup) =>
-        List(setup).Where(idle => idle.IsFinding).Select(idle => idle.ToFinding());
 
     private static IEnumerable<IdleKey> OfAugmentation(RunFacts run)
     {
@@ -37,7 +34,7 @@ internal static class IdleKeys
         var model = experiment.Model;
         if (setup.Data.Groups?.FromRound > experiment.Rounds)
             yield return new("data.groups", $"the run ends after {experiment.Rounds} rounds, before from_round; lower it");
-        if (!model.Bias && (model.Kind == CnnModel.Kind.Name || model.Kind == CnnModel.LeNet5.Name))
+        if (!model.Bias && experiment.BuiltIn.Model is "cnn" or "lenet5")
             yield return new("model.bias", $"the layers of {model.Kind} always have a bias; remove it");
     }
 

@@ -21,7 +21,8 @@ internal static class IdleStepKeys
             yield return new("local.momentum", $"{Reset}; {remedy}");
         }
 
-        if (name == DFedAvgM.Entry.Name && options.NumberOrNull("theta") is > 0 and var theta && run.MostSteps == 1)
+        var isDFedAvgM = run.Experiment.BuiltIn.Algorithm == DFedAvgM.Entry.Name;
+        if (isDFedAvgM && options.NumberOrNull("theta") is > 0 and var theta && run.MostSteps == 1)
             yield return new("algorithm.theta", $"{Reset}; use dfedavg with {WriteKeptMomentum(theta)}");
         if (_proximal.Contains(run.Algorithm) && options.NumberOrNull("mu") > 0 && run.MostSteps == 1)
             yield return new("algorithm.mu", "the proximal term is zero in the first step, and no client takes another; raise local.steps");

@@ -3,22 +3,21 @@ namespace Starling.Experiments.Setup.Notes;
 /// <summary>Keys that do not do what somebody who sets them may think, though the run can go on.</summary>
 internal static class KeyNotes
 {
-    /// <summary>A sentence for each such key.</summary>
-    /// <param name="setup">The experiment, loaded.</param>
-    public static IEnumerable<string> Collect(RunSetup setup)
+    public static IEnumerable<RunFinding> Collect(RunSetup setup) =>
+    [
+        .. RunFinding.CreateAll(Severities.Warning, "warm_up", DescribeWarmUp(setup.Experiment)),
+        .. RunFinding.CreateAll(Severities.Misleading, Topics.UnusedModel, DescribeEvaluatedModel(setup)),
+        .. RunFinding.CreateNotes(DescribeOtherKeys(setup)),
+    ];
+
+    private static IEnumerable<string> DescribeOtherKeys(RunSetup setup)
     {
         var experiment = setup.Experiment;
-        string[] misleading = [.. DesignNotes.Collect(setup), .. GradientNormNotes.Collect(setup), .. OrderNotes.Collect(setup)];
-        foreach (var note in PlugInNotes.Notes(setup).Concat(misleading))
-            yield return note;
         if (experiment.HasExternalClients && experiment.Federation.MinClients is var replies
             && RoundSizes.MostUpdates(setup) is var most && replies > most)
         {
             yield return $"federation.min_clients: {most} clients cannot send {replies} replies, so a round needs replies from all of them";
         }
-
-        foreach (var note in DescribeWarmUp(experiment).Concat(DescribeEvaluatedModel(setup)))
-            yield return note;
 
         if (AlgorithmFacts.LateSteps(experiment) is > 0 and var late && experiment.Algorithm.Options.NumberOrNull("alpha") == 0)
         {
@@ -36,7 +35,7 @@ internal static class KeyNotes
     }
 
     /// <summary>Returns a note if an algorithm never gets to compress.</summary>
-    public static IEnumerable<string> DescribeWarmUp(Experiment experiment)
+    private static IEnumerable<string> DescribeWarmUp(Experiment experiment)
     {
         if (AlgorithmFacts.WarmUp(experiment) >= experiment.Rounds)
         {
@@ -46,7 +45,7 @@ internal static class KeyNotes
     }
 
     /// <summary>Returns notes if the metrics are not those of the models that the clients use.</summary>
-    public static IEnumerable<string> DescribeEvaluatedModel(RunSetup setup)
+    private static IEnumerable<string> DescribeEvaluatedModel(RunSetup setup)
     {
         var experiment = setup.Experiment;
         if (experiment.Evaluation.Personalised)
@@ -103,7 +102,7 @@ internal static class KeyNotes
 
     private static IEnumerable<string> OfSteps(Experiment experiment, AlgorithmEntry entry, int clients)
     {
-        if (experiment.Model is { Kind: "subspace", Init.Word: "zeros" })
+        if (experiment is { BuiltIn.Model: "subspace", Model.Init.Word: "zeros" })
             yield return "model.init: a subspace model initialised with zeros has a zero gradient, so it will not train";
         if (entry.IsAsynchronous && experiment.Local.Schedule?.Any(option => option is ("total", null)) == true
             && experiment.Algorithm.Options.IntegerOrNull("events_per_round") is { } events && events != clients)

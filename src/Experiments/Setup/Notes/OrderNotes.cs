@@ -5,11 +5,8 @@ internal static partial class OrderNotes
 {
     public const string Topic = "client_order";
 
-    public static IEnumerable<string> Collect(RunSetup setup)
-    {
-        string?[] notes = [CheckData(setup), CheckAttackers(setup.Experiment), CheckNumberedNames(setup)];
-        return notes.OfType<string>();
-    }
+    public static IEnumerable<RunFinding> Collect(RunSetup setup) =>
+        RunFinding.CreateAll(Severities.Warning, Topic, CheckData(setup), CheckAttackers(setup.Experiment), CheckNumberedNames(setup));
 
     private static string? CheckData(RunSetup setup)
     {
@@ -55,7 +52,7 @@ internal static partial class OrderNotes
         var placement = ClientOrder.ChoosePlacement(experiment);
         if (placement is NodePlacement.Hubs or NodePlacement.Leaves)
             return $"{Start}, which {NodePlacement.Key} puts on the {placement} with every seed. {Remedy}.";
-        if (experiment.Topology?.Kind == FixedGraphs.Star.Name && placement == NodePlacement.Index)
+        if (experiment.BuiltIn.Topology == FixedGraphs.Star.Name && placement == NodePlacement.Index)
             return $"{Start}, so the hub of the star is an attacker with every seed. {Remedy}; the hub is client 0.";
         if (IndexReaders.FindArrivalKey(experiment) is { } key)
             return $"{Start}, whose updates also arrive first, so {key} favours them with every seed. {Remedy}.";

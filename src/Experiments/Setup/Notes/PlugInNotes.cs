@@ -6,20 +6,24 @@ internal static class PlugInNotes
     // Parameters; 40 MB.
     private const int LargeBase = 10_000_000;
 
-    /// <summary>What the user should know about the plug-in in this experiment, one sentence each.</summary>
-    public static IEnumerable<string> Notes(RunSetup setup)
+    /// <summary>Returns what the user should know about the plug-in in this experiment.</summary>
+    public static IEnumerable<RunFinding> Collect(RunSetup setup)
+    {
+        var module = setup.Architecture.Module;
+        var ofCode = module?.Findings ?? [];
+        return
+        [
+            .. RunFinding.CreateNotes(module?.Fallback),
+            .. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, [.. PlugInChecks.ListNotes(setup.Experiment), .. ofCode]),
+            .. RunFinding.CreateNotes([.. module?.Notes.Except(ofCode) ?? [], .. DescribeAveragedBuffers(setup)]),
+            .. RunFinding.CreateAll(Severities.Misleading, Topics.PlugIn, setup.Architecture.Findings),
+            .. RunFinding.CreateNotes(DescribeKeys(setup)),
+        ];
+    }
+
+    private static IEnumerable<string> DescribeKeys(RunSetup setup)
     {
         var (experiment, module) = (setup.Experiment, setup.Architecture.Module);
-        (string Key, string Name)[] named =
-            [("model.kind", experiment.Model.Kind), ("data.source", experiment.Data.Source), ("algorithm.name", experiment.Algorithm.Name)];
-        foreach (var (key, name) in named.Intersect(experiment.Catalogue.Program?.Shadowed ?? []))
-            yield return $"{key}: this is the built-in {name}, not {name} of {experiment.Catalogue.Program!.Name}; rename yours to use it";
-        if (module?.Fallback is { } fallback)
-            yield return fallback;
-        foreach (var note in PlugInChecks.ListNotes(experiment).Concat(module?.Notes ?? []).Concat(DescribeAveragedBuffers(setup)))
-            yield return note;
-        foreach (var finding in setup.Architecture.Findings)
-            yield return finding;
         if (experiment is { Model.Buffers: not null, Bilevel: null } && setup.Architecture.Buffers.Count == 0)
             yield return "model.buffers: has no effect, because training changes no buffer of this module";
         if (module?.Recipe is not null && setup.Problem.Parts?.Layout.Frozen.Dim is > LargeBase and var frozen)

@@ -26,7 +26,7 @@ internal sealed class RunFacts(RunSetup setup)
         && (setup.IsGossip || Sizes.Least >= setup.Clients);
 
     /// <summary>Whether a round's first gossip step leaves nothing to mix, as on the complete graph.</summary>
-    public bool SettlesInOneStep => setup.Mixing is { } mixing && (mixing.IsFixed || Experiment.Topology!.Kind == Pairs.Kind.Name)
+    public bool SettlesInOneStep => setup.Mixing is { } mixing && (mixing.IsFixed || Experiment.BuiltIn.Topology == Pairs.Kind.Name)
         && Experiment.Aggregation is null && IsProjection(mixing.First) && HasAllClients;
 
     /// <summary>The number of rounds or steps for which <c>local.schedule</c> is asked.</summary>

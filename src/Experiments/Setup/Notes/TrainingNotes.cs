@@ -3,9 +3,8 @@ namespace Starling.Experiments.Setup.Notes;
 /// <summary>Notes on keys of training and evaluation that have an effect, but may do less than the user expects.</summary>
 internal static class TrainingNotes
 {
-    /// <summary>Returns one sentence for each such key.</summary>
-    public static IEnumerable<string> Collect(RunSetup setup) =>
-        [.. DescribeModel(setup), .. DescribeOutputs(setup), .. DescribeGradientCodes(setup), .. ListSamplingNotes(setup)];
+    public static IEnumerable<RunFinding> Collect(RunSetup setup) => RunFinding.CreateNotes(
+        [.. DescribeModel(setup), .. DescribeOutputs(setup), .. DescribeGradientCodes(setup), .. ListSamplingNotes(setup)]);
 
     private static IEnumerable<string> DescribeModel(RunSetup setup)
     {

@@ -23,7 +23,7 @@ internal static partial class FindingNotes
                   select new ArmRun(arm, run);
         ArmRun[] runs = [.. all.DistinctBy(one => one.Run)];
         var notes = from one in runs
-                    from finding in one.Run.Manifest.ListFindings()
+                    from finding in one.Run.Manifest.Findings
                     where finding.Severity != Severities.Advice && !_comparedTopics.Contains(finding.Topic)
                     group new Occurrence(one.Arm, one.Run, finding) by Identify(finding, one.Run) into same
                     select Describe([.. same], runs.Length);

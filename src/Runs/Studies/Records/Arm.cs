@@ -7,9 +7,6 @@ internal sealed record ArmOrigin(double Level, IReadOnlyList<string> TunedKeys)
 {
     /// <summary>What the search found; null if the arm was not tuned.</summary>
     public TuningResult? Tuning { get; init; }
-
-    /// <summary>Whether the study's format gives the table of a sweep a row of uploads.</summary>
-    public bool ShowsUploads { get; init; }
 }
 
 /// <summary>Runs that differ by their seed alone.</summary>

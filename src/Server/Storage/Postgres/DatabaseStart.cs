@@ -9,7 +9,9 @@ internal static class DatabaseStart
 {
     private static readonly TimeSpan _retry = TimeSpan.FromSeconds(1);
 
-    /// <summary>Creates missing tables; waits, and logs so once, while the database cannot be reached.</summary>
+    /// <summary>
+    /// Creates missing tables. It waits, and logs why, while the database cannot be reached or a silo of another build is alive.
+    /// </summary>
     /// <param name="cancellation">Gives up waiting.</param>
     /// <exception cref="InputException">The connection string is malformed, or the database refuses.</exception>
     public static async Task PrepareAsync(string connection, TimeProvider time, ILogger log, CancellationToken cancellation)
@@ -18,6 +20,7 @@ internal static class DatabaseStart
         {
             try
             {
+                await WaitForOtherBuilds(connection, time, log, cancellation);
                 await Task.Run(() => Migrate(connection), cancellation).WaitAsync(cancellation);
                 if (isAwaited)
                     log.DatabaseIsThere();
@@ -50,12 +53,30 @@ internal static class DatabaseStart
         }
     }
 
+    private static async Task WaitForOtherBuilds(string connection, TimeProvider time, ILogger log, CancellationToken cancellation)
+    {
+        await using var source = Open(connection);
+        string? reported = null;
+        while (await Task.Run(() => SiloTable.FindOtherBuilds(source), cancellation).WaitAsync(cancellation) is { } silos)
+        {
+            if (silos != reported)
+                log.OtherBuildsAwaited(silos, BuildIdentity.FullVersion);
+            reported = silos;
+            await Task.Delay(_retry, time, cancellation);
+        }
+    }
+
     private static void Migrate(string connection)
+    {
+        using var source = Open(connection);
+        PostgresSchema.Migrate(source);
+    }
+
+    private static NpgsqlDataSource Open(string connection)
     {
         try
         {
-            using var source = NpgsqlDataSource.Create(connection);
-            PostgresSchema.Migrate(source);
+            return NpgsqlDataSource.Create(connection);
         }
         catch (Exception e) when (e is ArgumentException or FormatException)
         {

@@ -11,19 +11,11 @@ namespace Starling.Server.Storage.Postgres;
 internal sealed class LargeRecords(NpgsqlDataSource source, int most, int piece)
 {
     /// <summary>
-    /// PostgreSQL's limit of 1 GiB for a message, less what stands beside the value. Earlier versions wrote such rows, and read no pieces.
+    /// PostgreSQL's limit of 1 GiB for a message, less what stands beside the value.
     /// </summary>
     public const int MostInRow = (1 << 30) - (64 << 10);
 
     public const int ChunkBytes = 16 << 20;
-
-    /// <summary>How the names of silos begin that read pieces.</summary>
-    public const string SiloPrefix = "rows-2 ";
-
-    // Twice as long as Orleans takes to find out that a silo is dead.
-    private const string SilosBefore =
-        "SELECT string_agg(host || ':' || port, ', ') FROM starling_silo "
-        + $"WHERE status = 3 AND alive_at > now() - interval '30 seconds' AND name NOT LIKE '{SiloPrefix}%'";
 
     // On top of a command's usual time: a slow disk's.
     private const int BytesPerSecond = 4 << 20;
@@ -89,16 +81,6 @@ internal sealed class LargeRecords(NpgsqlDataSource source, int most, int piece)
 
     private void WritePieces(NpgsqlConnection connection, RecordKey key, ReadOnlySpan<byte> value)
     {
-        // They would take the row for damaged, and delete its round.
-        using (var silos = new NpgsqlCommand(SilosBefore, connection))
-        {
-            if (silos.ExecuteScalar() is string before)
-            {
-                throw new IOException(
-                    $"Values larger than 1 GiB cannot be stored until these silos of an earlier version are updated: {before}.");
-            }
-        }
-
         PostgresRecordStore.Write(connection, key, RecordFormat.HeadOfPieces(value));
         using (var old = PostgresRecordStore.Command(connection, "DELETE FROM starling_piece" + PostgresRecordStore.Where, key))
             old.ExecuteNonQuery();

@@ -1,5 +1,3 @@
-using Starling.Experiments.Sites;
-
 namespace Starling.Server.Tests.External.Privacy;
 
 /// <summary>Small experiments as a private site receives them.</summary>

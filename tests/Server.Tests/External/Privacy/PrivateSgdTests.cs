@@ -1,5 +1,4 @@
 using System.Text;
-using Starling.Experiments.Sites;
 using Starling.Joining.Privacy;
 using Xunit;
 

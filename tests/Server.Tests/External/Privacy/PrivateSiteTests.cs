@@ -185,7 +185,7 @@ public sealed class PrivateSiteTests : IAsyncLifetime
         static string Plan(params string[] settings)
         {
             var setup = ExperimentSetup.Load(ExperimentFile.Parse(PrivateExperiment.Yaml, "private.yaml", settings));
-            return string.Join('\n', Runs.Planning.PlanRows.Create(setup, Reports.Planning.RunPlan.Of(setup)));
+            return string.Join('\n', Runs.Planning.PlanRows.Create(setup, Runs.Planning.RunPlan.Of(setup)));
         }
     }
 

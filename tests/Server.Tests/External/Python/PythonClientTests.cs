@@ -151,7 +151,8 @@ public sealed class PythonClientTests : IDisposable
     private static float[] UpdateOfStarling(SmallExperiment experiment, string samples, int round)
     {
         var x0 = experiment.Setup.Problem.X0.ToArray();
-        var own = ExternalSetup.Load(experiment.Configuration, x0, ExternalDigits.Read(samples), ComputeTarget.Host);
+        var own = ExternalSetup.ForClient(
+            ExternalSetup.Read(experiment.Configuration, Catalogue.BuiltIn), x0, new(ExternalDigits.Read(samples)), client: null, ComputeTarget.Host);
         var runtime = (FederatedRuntime)own.Runtime;
         var (broadcast, _) = runtime.Broadcast(runtime.InitServer(), round, [0]);
         var reply = runtime.Local(null, broadcast, 0, own.Objective, CancellationToken.None);

@@ -49,6 +49,40 @@ public sealed class DatabaseStartTests
         }
     }
 
+    [PostgresTheory]
+    [InlineData("status = 6")]
+    [InlineData("alive_at = now() - interval '1 minute'")]
+    public async Task WhileASiloOfAnotherBuildIsAlive_TheServerWaits_AndNamesIt(string end)
+    {
+        var database = SharedPostgres.NewDatabase();
+        await Prepare(new());
+        await using var source = NpgsqlDataSource.Create(database);
+        await Execute($"""
+            INSERT INTO starling_cluster (deployment) VALUES ('lab');
+            INSERT INTO starling_silo (deployment, address, port, generation, name, host, status, gateway_port, started_at, alive_at)
+            VALUES ('lab', '127.0.0.1', 1, 1, 'same{SiloTable.NameSuffix}', '', 3, 0, now(), now()),
+                ('lab', '127.0.0.1', 2, 1, 'other 0.4.0', '', 3, 0, now(), now())
+            """);
+        var log = new RejectionLog();
+
+        var preparing = Prepare(log);
+        await Wait.Until(() => preparing.IsCompleted || log.Lines.Count > 0, "the server waits");
+
+        Assert.False(preparing.IsCompleted);
+        Assert.Contains("127.0.0.1:2", Assert.Single(log.Lines));
+        Assert.DoesNotContain("127.0.0.1:1", log.Lines.Single());
+        await Execute($"UPDATE starling_silo SET {end} WHERE port = 2");
+        await preparing.WaitAsync(TimeSpan.FromSeconds(20));
+
+        Task Prepare(RejectionLog lines) => DatabaseStart.PrepareAsync(database, TimeProvider.System, lines, CancellationToken.None);
+
+        async Task Execute(string sql)
+        {
+            await using var command = source.CreateCommand(sql);
+            await command.ExecuteNonQueryAsync();
+        }
+    }
+
     private static async Task EnableTls(PostgresServer postgres, CertificateFiles files)
     {
         var (certificate, key, _) = files;

@@ -1,5 +1,3 @@
-using Starling.Experiments.Compatibility.Submissions;
-
 namespace Starling.Simulation.Tests.Experiments.Graphs;
 
 /// <summary>A star around north, whose clients are the files east.csv, north.csv, south.csv and west.csv.</summary>
@@ -54,18 +52,16 @@ public sealed class NodeMatchingTests : IDisposable
     {
         var setup = Simulator.Load(Describe("dfedsam", _folder.Write("a.edges", edges), "position"));
 
-        Assert.Contains(text, Assert.Single(DesignNotes.Collect(setup)));
+        Assert.Contains(text, Assert.Single(DesignNotes.Collect(setup)).Text);
     }
 
     [Fact]
-    public void ByNames_IgnoresCase_AndThenNeedsALaterServer()
+    public void ByNames_IgnoresCase()
     {
         var exact = Describe("dfedsam", WriteStar("graphml", "west", "north", "south", "east"), "names");
         var loose = Describe("dfedsam", _folder.Write("a.edges", "north,West\nnorth,EAST\nnorth,south\n"), "names");
 
         Assert.Equal(Train(exact), Train(loose));
-        Assert.Equal(28, new SubmissionVersions(Simulator.Load(exact)).Choose());
-        Assert.Equal(29, new SubmissionVersions(Simulator.Load(loose)).Choose());
     }
 
     [Fact]

@@ -42,7 +42,8 @@ public sealed class StoredModelTests : IDisposable
         var stored = ExperimentSetup.Load(ExperimentFile.LoadStored(Path.Combine(second.Directory, "experiment.yaml"), null));
         Assert.Equal(second.Setup!.File.Hash, stored.File.Hash);
         Assert.Equal(Inputs(first.Setup!), Inputs(stored));
-        Assert.Equal(Inputs(stored), Inputs(ExperimentSetup.Load(ExperimentFile.ParseStored(sent.Text, _folder["served"], Catalogue.BuiltIn))));
+        var served = ExperimentFile.ParseStored(sent.Text, _folder["served"], RunStart.Read(new(second.Directory)), Catalogue.BuiltIn);
+        Assert.Equal(Inputs(stored), Inputs(ExperimentSetup.Load(served)));
         Refuses("their order differs", ExperimentFile.ParseSubmitted(unaligned, _folder["served"], Catalogue.BuiltIn));
     }
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Starling.Experiments.RunDirectory;
 
 namespace Starling.Simulation.Tests.Experiments.RunDirectory;
 

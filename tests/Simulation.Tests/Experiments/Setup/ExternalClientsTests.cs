@@ -73,7 +73,8 @@ public sealed class ExternalClientsTests : IDisposable
         var (files, totals) = (new RunFiles(folder, setup), new ClientTotals());
         totals.Add(new([0, 6], [1, 2], [3, 4], ""));
         files.Begin();
-        files.Complete(new StartingPoint(setup), [new() { Round = 1, Participants = 2, BytesUp = 3, BytesDown = 7 }], totals, _ => [0, 6]);
+        RoundRecord record = new() { Round = 1, Participants = 2, BytesUp = 3, BytesDown = 7 };
+        files.Complete(new(setup, new StartingPoint(setup), [record], totals, _ => [0, 6], null));
 
         var rows = File.ReadAllLines(folder.In("clients.csv"));
         Assert.Equal($"6,,{string.Concat(Enumerable.Repeat(",", 10))}1,1,2,4,", rows[^1]);

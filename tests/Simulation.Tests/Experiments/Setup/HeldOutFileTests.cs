@@ -67,7 +67,7 @@ public sealed class HeldOutFileTests : IDisposable
     [Fact]
     public void EarlierRun_KeepsItsRule_AndItsFileStartsACorrectedRun()
     {
-        var earlier = ExperimentSetup.Load(CreateExperiment("csv", "sites/more/west.csv") with { Origin = RunOrigins.ForStudyBeforeFormat4() });
+        var earlier = ExperimentSetup.Load(Stored.WithoutCorrections(CreateExperiment("csv", "sites/more/west.csv"), EarlierReading.WithTestFiles));
         earlier.File.CopyInputs(_folder["inputs"], output: null);
 
         var stored = LoadStored(earlier.File.Text);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Starling.Experiments.Compatibility.Submissions;
 
 namespace Starling.Simulation.Tests.Experiments.Setup;
 
@@ -102,17 +101,13 @@ public sealed class PlacementTests : IDisposable
     }
 
     [Fact]
-    public void TheDefaultShuffle_IsTheRandomPlacement_AlsoForAWalk_ButNotForAStoredRun()
+    public void TheDefaultShuffle_IsTheRandomPlacement_AlsoForAWalk()
     {
         string[] walk = ["algorithm={ name: fedavg }", "participation={ kind: walk }"];
-        var experiment = Digits.Of("dfedsam", OneClass);
-
-        var stored = ExperimentSetup.Load(experiment with { Origin = RunOrigins.ForStoredRun() });
 
         Assert.Equal(Load(Place("random")).Mixing!.ClientAt, Load().Mixing!.ClientAt);
         Assert.Equal(Graph.From(Load().Mixing!.First).Edges, Load(walk).Problem.Graph!.Edges);
         Assert.Equal([1, 11], Load([.. walk, "participation.start=3"]).Problem.Graph!.Neighbours(0));
-        Assert.Null(stored.Mixing!.ClientAt);
     }
 
     [Theory]
@@ -123,8 +118,8 @@ public sealed class PlacementTests : IDisposable
         var setup = Load(key);
 
         Assert.Null(setup.Mixing!.ClientAt);
-        Assert.Contains("and topology also goes by", Assert.Single(OrderNotes.Collect(setup)));
-        Assert.DoesNotContain("topology", Assert.Single(OrderNotes.Collect(Load(key, Place("index")))));
+        Assert.Contains("and topology also goes by", Assert.Single(OrderNotes.Collect(setup)).Text);
+        Assert.DoesNotContain("topology", Assert.Single(OrderNotes.Collect(Load(key, Place("index")))).Text);
     }
 
     [Theory]
@@ -137,7 +132,7 @@ public sealed class PlacementTests : IDisposable
         var notes = OrderNotes.Collect(Load("data.partition={ kind: iid }", "topology={ kind: star }", Place(placement), Attack)).ToArray();
 
         Assert.Equal(cause is null ? 0 : 1, notes.Length);
-        Assert.All(notes, note => Assert.Matches($"{cause}.*attack.clients", note));
+        Assert.All(notes, note => Assert.Matches($"{cause}.*attack.clients", note.Text));
     }
 
     [Theory]
@@ -203,11 +198,10 @@ public sealed class PlacementTests : IDisposable
     [InlineData("evaluation.metrics=[gradient_dissimilarity]")]
     [InlineData(Isolated)]
     [InlineData(OneClass)]
-    public void EarlierServersRejectTheNewFeatures_AndClientsNeverSeeThem(string set)
+    public void ExternalClients_GetNoKeyOfThePlacement(string set)
     {
         var setup = ExperimentSetup.Load(Digits.Of("dfedsam", set));
 
-        Assert.True(new SubmissionVersions(setup).Choose() >= 31);
         Assert.DoesNotMatch("placement|per_node|isolated|dissimilarity|shuffled", ExternalConfiguration.Write(setup));
     }
 

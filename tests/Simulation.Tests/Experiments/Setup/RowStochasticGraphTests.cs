@@ -1,5 +1,3 @@
-using Starling.Experiments.Compatibility.Submissions;
-
 namespace Starling.Simulation.Tests.Experiments.Setup;
 
 public sealed class RowStochasticGraphTests : IDisposable
@@ -23,7 +21,6 @@ public sealed class RowStochasticGraphTests : IDisposable
         Assert.Equal([new(0, 0.25f), new(1, 0.75f)], setup.Mixing!.First.Row(1));
         Assert.Single(setup.Notes, note => note.Contains("does not preserve the average model", StringComparison.Ordinal));
         Assert.Null(Heterogeneity.SpectralGap(setup));
-        Assert.Equal(19, new SubmissionVersions(setup).Choose());
     }
 
     [Theory]

@@ -115,7 +115,7 @@ public sealed class ExternalSetupTests : IDisposable
     public void AKeyThatIsNotKnown_IsNamed_WithTheRemedy()
     {
         var text = ExternalConfiguration.Write(ExperimentSetup.Load(Digits.Of("fedavg"))).Replace("  momentum:", "  next: 3\n  momentum:");
-        var faults = Assert.Throws<InputException>(() => ExternalSetup.Load(text, new float[Digits.Dim], Dataset.OfFloats([], 64, [], 1))).Faults;
+        var faults = Assert.Throws<InputException>(() => SiteSetup.Load(text, new float[Digits.Dim], Dataset.OfFloats([], 64, [], 1))).Faults;
 
         Assert.Contains("local.next: unknown key", faults[0], StringComparison.Ordinal);
         Assert.Contains("Update the client", faults[1], StringComparison.Ordinal);
@@ -127,7 +127,7 @@ public sealed class ExternalSetupTests : IDisposable
         var setup = ExperimentSetup.Load(Digits.Of(
             "fedavg", "data={ source: external, features: 784, classes: 10, image: [1, 28, 28], external_clients: 3 }", "model.kind=cnn"));
         var data = Dataset.OfFloats(new float[2 * 784], 784, [3, 4], classes: 5);
-        var outside = ExternalSetup.Load(ExternalConfiguration.Write(setup), setup.Problem.X0.ToArray(), data, ComputeTarget.Host);
+        var outside = SiteSetup.Load(ExternalConfiguration.Write(setup), setup.Problem.X0.ToArray(), data, ComputeTarget.Host);
 
         Assert.Equal(setup.Architecture.Layout.Dim, outside.Architecture.Layout.Dim);
         Assert.Equal(Math.Log(10), outside.Objective.Loss(setup.Problem.X0, Batch.Full(2)), 0.5);
@@ -139,7 +139,7 @@ public sealed class ExternalSetupTests : IDisposable
         const string synthetic = "data={ source: synthetic, synthetic: { kind: least-squares, features: 3 }, clients: 2, external_clients: 1 }";
         var setup = ExperimentSetup.Load(Digits.Of("fedavg", synthetic, "model={ kind: linear, bias: false, loss: half_squared_error, init: zeros }"));
         var data = Dataset.OfTargets(new float[3], 3, [0.5f]);
-        var outside = ExternalSetup.Load(ExternalConfiguration.Write(setup), new float[3], data, ComputeTarget.Host);
+        var outside = SiteSetup.Load(ExternalConfiguration.Write(setup), new float[3], data, ComputeTarget.Host);
 
         Assert.Equal(0.125, outside.Objective.Loss(setup.Problem.X0, Batch.Full(1)));
     }
@@ -150,11 +150,11 @@ public sealed class ExternalSetupTests : IDisposable
         var setup = ExperimentSetup.Load(Digits.Of("fedavg"));
         var (text, data) = (ExternalConfiguration.Write(setup), OwnData(setup));
 
-        Assert.StartsWith("The server sent 3 initial parameters, but", Fault(() => ExternalSetup.Load(text, new float[3], data)));
-        Assert.EndsWith("an infinite or NaN value.", Fault(() => ExternalSetup.Load(text, [.. new float[Digits.Dim - 1], float.NaN], data)));
-        Assert.Contains("not configured for external clients", Fault(() => ExternalSetup.Load(setup.File.Text, new float[Digits.Dim], data)));
-        Assert.Contains("longer than", Fault(() => ExternalSetup.Load(text + new string(' ', 1 << 20), new float[Digits.Dim], data)));
-        Assert.Throws<InputException>(() => ExternalSetup.Load("rounds: 0", new float[Digits.Dim], data));
+        Assert.StartsWith("The server sent 3 initial parameters, but", Fault(() => SiteSetup.Load(text, new float[3], data)));
+        Assert.EndsWith("an infinite or NaN value.", Fault(() => SiteSetup.Load(text, [.. new float[Digits.Dim - 1], float.NaN], data)));
+        Assert.Contains("not configured for external clients", Fault(() => SiteSetup.Load(setup.File.Text, new float[Digits.Dim], data)));
+        Assert.Contains("longer than", Fault(() => SiteSetup.Load(text + new string(' ', 1 << 20), new float[Digits.Dim], data)));
+        Assert.Throws<InputException>(() => SiteSetup.Load("rounds: 0", new float[Digits.Dim], data));
     }
 
     [Fact]
@@ -164,14 +164,14 @@ public sealed class ExternalSetupTests : IDisposable
         var secret = _folder.Write("secret.npz", "");
         var text = ExternalConfiguration.Write(setup).Replace("init: kaiming_uniform", $"init: {{ path: {secret} }}");
 
-        Assert.Contains("refers to files on this machine", Fault(() => ExternalSetup.Load(text, new float[Digits.Dim], OwnData(setup))));
+        Assert.Contains("refers to files on this machine", Fault(() => SiteSetup.Load(text, new float[Digits.Dim], OwnData(setup))));
     }
 
     [Fact]
     public void Load_OfSamplesThatDoNotFit_SaysWhatTheModelTakes()
     {
         var text = ExternalConfiguration.Write(ExperimentSetup.Load(Digits.Of("fedavg")));
-        string FaultOf(Dataset data) => Fault(() => ExternalSetup.Load(text, new float[Digits.Dim], data, ComputeTarget.Host));
+        string FaultOf(Dataset data) => Fault(() => SiteSetup.Load(text, new float[Digits.Dim], data, ComputeTarget.Host));
 
         Assert.Contains("3 features, but the model expects 64", FaultOf(Dataset.OfFloats(new float[3], 3, [0], 1)));
         Assert.Contains("label 10, but the model's classes are 0 to 9", FaultOf(Dataset.OfFloats(new float[64], 64, [10], 11)));
@@ -184,7 +184,7 @@ public sealed class ExternalSetupTests : IDisposable
         new ClientObjective(setup.Architecture, setup.Architecture.CreateNetwork(), setup.Data.Train).Of(setup.Data.Partition.Samples(client));
 
     private ExternalSetup Join(RunSetup setup, Dataset? data = null) =>
-        ExternalSetup.Load(ExternalConfiguration.Write(setup), setup.Problem.X0.ToArray(), data ?? OwnData(setup), ComputeTarget.Host);
+        SiteSetup.Load(ExternalConfiguration.Write(setup), setup.Problem.X0.ToArray(), data ?? OwnData(setup), ComputeTarget.Host);
 
     // The outsider's samples as it would hold them: float32 features and labels in a file.
     private Dataset OwnData(RunSetup setup)
@@ -197,6 +197,6 @@ public sealed class ExternalSetupTests : IDisposable
         npz.Add<float>("X", [samples.Count, samples.Features], features);
         npz.Add<long>("y", [samples.Count], [.. samples.Labels.ToArray().Select(label => (long)label)]);
         npz.Complete();
-        return DataLoader.LoadOwn(NpzSource.Kind, ("path", path));
+        return OwnSamples.Load(NpzSource.Kind, ("path", path));
     }
 }

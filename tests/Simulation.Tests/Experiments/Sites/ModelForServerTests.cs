@@ -27,7 +27,7 @@ public sealed class ModelForServerTests : IDisposable
 
         var served = Served(experiment);
         var text = ExternalConfiguration.Write(served);
-        var client = ExternalSetup.Load(text, served.Problem.X0.ToArray(), Samples(), ComputeTarget.Host, _own);
+        var client = SiteSetup.Load(text, served.Problem.X0.ToArray(), Samples(), ComputeTarget.Host, _own);
 
         Assert.True(ModelForServer.MayBeUnknown(experiment));
         Assert.Equal(own.Problem.X0.ToArray(), served.Problem.X0.ToArray());
@@ -35,7 +35,7 @@ public sealed class ModelForServerTests : IDisposable
         Assert.Equal(("mine", 3), (client.Experiment.Model.Kind, client.Experiment.Model.Options.Integer("width")));
         Assert.Equal(ExternalConfiguration.Write(own), text);
         Assert.Contains(
-            "join with the plug-in", Assert.Throws<InputException>(() => ExternalSetup.Load(text, [], Samples())).Faults[^1], StringComparison.Ordinal);
+            "join with the plug-in", Assert.Throws<InputException>(() => SiteSetup.Load(text, [], Samples())).Faults[^1], StringComparison.Ordinal);
     }
 
     [PyTorchFact]
@@ -45,7 +45,7 @@ public sealed class ModelForServerTests : IDisposable
         var experiment = Digits.Of("fedavg", Data, $"model={{ kind: torchscript, path: {_folder["net.pt"]} }}");
         var served = Served(experiment);
         var text = ExternalConfiguration.Write(served);
-        ExternalSetup Join(string? file) => ExternalSetup.Load(
+        ExternalSetup Join(string? file) => SiteSetup.Load(
             text, served.Problem.X0.ToArray(), Samples(), ComputeTarget.Host, ClientCatalogue.Create(Catalogue.BuiltIn, file));
 
         Assert.DoesNotContain("net.pt", text);

@@ -1,5 +1,3 @@
-using Starling.Experiments.Compatibility.Submissions;
-
 namespace Starling.Simulation.Tests.Rounds.Evaluation;
 
 [Integration]
@@ -19,7 +17,7 @@ public sealed class Float32MetricsTests : IDisposable
         var experiment = Load(set);
 
         var single = experiment.Run().Rounds;
-        var exact = experiment.WithMetrics(areFloat32: false).Run().Rounds;
+        var exact = (experiment with { KeepsFloat64Metrics = true }).Run().Rounds;
 
         Assert.Equal(exact.Select(round => (round.StateHash, round.TestAccuracy)), single.Select(round => (round.StateHash, round.TestAccuracy)));
         Assert.Equal(1, single[^1].TrainLoss!.Value / exact[^1].TrainLoss!.Value, 1e-7);
@@ -31,12 +29,11 @@ public sealed class Float32MetricsTests : IDisposable
     [InlineData("model={ kind: linear }", false)]
     [InlineData("evaluation.stop_at_accuracy=0.9", false)]
     [InlineData("data.external_clients=1", false)]
-    public void OnlyRunsInFloat32_NeedTheNewSubmission(string set, bool isFloat32)
+    public void OnlyAPlainMlp_HasFloat32Metrics(string set, bool isFloat32)
     {
         var setup = ExperimentSetup.Load(Load(set));
 
         Assert.Equal(isFloat32, setup.HasFloat32Metrics);
-        Assert.Equal(isFloat32, new SubmissionVersions(setup).Choose() == 23);
     }
 
     [Fact]
@@ -47,13 +44,13 @@ public sealed class Float32MetricsTests : IDisposable
     [InlineData(false)]
     public void AStoredRun_KeepsItsPrecision_WhenItIsResumedAndVerified(bool isFloat32)
     {
-        var folder = Load("rounds=1").WithMetrics(isFloat32).Run().Folder;
+        var folder = (Load("rounds=1") with { KeepsFloat64Metrics = !isFloat32 }).Run().Folder;
 
         Simulator.Resume(folder, new Recorder(), CancellationToken.None, rounds: 3);
 
         Assert.Equal(isFloat32, new Run(folder).Manifest.HasFloat32Metrics);
-        Assert.Equal(Load("rounds=3").WithMetrics(isFloat32).Run().Rounds[^1].TrainLoss, new Run(folder).Rounds[^1].TrainLoss);
-        Assert.True(Simulator.Verify(folder, CancellationToken.None).Agrees);
+        Assert.Equal((Load("rounds=3") with { KeepsFloat64Metrics = !isFloat32 }).Run().Rounds[^1].TrainLoss, new Run(folder).Rounds[^1].TrainLoss);
+        Assert.True(Stored.Verify(folder).Agrees);
     }
 
     [Fact]

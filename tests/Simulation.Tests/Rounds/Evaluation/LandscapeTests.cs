@@ -1,4 +1,3 @@
-using Starling.Experiments.Compatibility.Submissions;
 using Starling.Simulation.Tests.TorchModules;
 
 namespace Starling.Simulation.Tests.Rounds.Evaluation;
@@ -93,10 +92,6 @@ public sealed class LandscapeTests : IDisposable
     [InlineData("sharpness needs second derivatives", "model={ kind: subspace, components: 2 }")]
     public void AnUnsupportedExperiment_IsRejectedOnLoading(string reason, string set) =>
         Assert.Contains(reason, Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of("fedavg", Both, set))).Message);
-
-    [Fact]
-    public void ASubmission_NeedsVersion27() =>
-        Assert.Equal(27, new SubmissionVersions(ExperimentSetup.Load(Sample.Load("evaluation.metrics=[gradient_norm]"))).Choose());
 
     // The start is almost the eigenvector of 1, so the first estimates hardly move. Its part along the eigenvector of 1.1 is 1e-5.
     [Fact]

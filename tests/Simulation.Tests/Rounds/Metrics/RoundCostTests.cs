@@ -22,8 +22,6 @@ public sealed class RoundCostTests : IDisposable
         Assert.Equal(5 * 12 * Dense, study.Total(Budget.Bytes));
         Assert.Equal(5 * 6 * 48, study.Total(Budget.Gradients));
         Assert.Equal(5 * 12 * Dense, RunPlan.Of(run.Setup!).Prediction.Total.SumBytes(isDecentralised: false));
-        Assert.Equal(5 * 8 * Dense, study.WithoutDiscardedWork().Total(Budget.Bytes));
-        Assert.Equal(5 * 2 * 48, study.WithoutDiscardedWork().Total(Budget.Gradients));
     }
 
     [Fact]

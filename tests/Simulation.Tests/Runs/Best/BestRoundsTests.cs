@@ -141,7 +141,7 @@ public sealed class BestRoundsTests : IDisposable
         Assert.Equal(1, rounds!.Stored!.Round);
     }
 
-    private static float[] Flatten(IReadOnlyList<Starling.Training.Formats.SafeTensor> tensors) =>
+    private static float[] Flatten(IReadOnlyList<Starling.Files.Tensors.SafeTensor> tensors) =>
         [.. tensors.SelectMany(tensor => tensor.Data.ToArray())];
 
     private Run Run(string algorithm, params string[] sets) =>

@@ -1,5 +1,3 @@
-using Starling.Runs.Keys;
-
 namespace Starling.Simulation.Tests.Runs.Keys;
 
 public sealed class SetupKeysTests

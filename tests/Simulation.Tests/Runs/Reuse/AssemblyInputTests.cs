@@ -59,7 +59,7 @@ public sealed class AssemblyInputTests : IDisposable
         Assert.Equal(reason, check.IsUnchanged(stored) ? null : Assert.Single(check.ListReasons(stored)));
         StudyRun[] seeds = [StudyRun.Read(run.Folder), StudyRun.Read((experiment with { Seed = 9 }).Run().Folder)];
         Assert.Equal(reason is null ? 1 : 2, Arm.GroupRuns(seeds, out _).Count);
-        var verified = Simulator.Verify(run.Folder, CancellationToken.None, catalogue: _catalogue);
+        var verified = Stored.Verify(run.Folder, catalogue: _catalogue);
         Assert.Equal(reason is not null, verified.Notes.Any(note => note.Contains("changed since this run started")));
         var resumed = Simulator.Resume(run.Folder, new Recorder(), CancellationToken.None, catalogue: _catalogue, rounds: 3);
         Assert.Equal(reason is not null, resumed.Observations.Any(text => text.Contains("mixes two versions")));

@@ -75,7 +75,7 @@ public sealed class EditedResumeTests : IDisposable
         Assert.Empty(Resume(_project with { Python = "other" }, rounds: 3));
 
         Assert.False(Manifest.Read(_run.Manifest).MixedKernels);
-        Assert.False(Simulator.Verify(_run.Path, CancellationToken.None, catalogue: _project.LoadPlugIn()).SameKernels);
+        Assert.False(Stored.Verify(_run.Path, catalogue: _project.LoadPlugIn()).SameKernels);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class EditedResumeTests : IDisposable
         Assert.Contains(ListNotes(_project with { Hidden = 1 }), note => note.Contains("processor of this run are unknown"));
 
         IReadOnlyList<string> ListNotes(EditedProject project) =>
-            Simulator.Verify(_run.Path, CancellationToken.None, catalogue: project.LoadPlugIn()).Notes;
+            Stored.Verify(_run.Path, catalogue: project.LoadPlugIn()).Notes;
     }
 
     [Theory]
@@ -98,7 +98,7 @@ public sealed class EditedResumeTests : IDisposable
         if (isEarlier)
             (Manifest.Read(_run.Manifest) with { Inputs = null }).Write(_run.Manifest);
 
-        var error = Assert.Throws<InputException>(() => Simulator.Verify(_run.Path, CancellationToken.None));
+        var error = Assert.Throws<InputException>(() => Stored.Verify(_run.Path));
 
         Assert.Contains("this run used the plug-in mine.py", error.Message);
     }

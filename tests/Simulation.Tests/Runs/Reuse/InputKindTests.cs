@@ -71,7 +71,7 @@ public sealed class InputKindTests : IDisposable
         Assert.Equal(row.WarnsInTable, InputWarnings.Collect(_folder["study"], ReadArms()).Any(text => text.StartsWith(row.Name!)));
         AssertRows(row.IsVersion, changed, original);
         AssertRows(row.SplitsSeeds, changed, runs[1]);
-        var verified = Simulator.Verify(folder.Path, CancellationToken.None, catalogue: project.LoadPlugIn());
+        var verified = Stored.Verify(folder.Path, catalogue: project.LoadPlugIn());
         Assert.Equal(row.IsNamedByVerify, verified.Notes.Contains($"{row.Name} changed since this run started."));
         Assert.Equal(kind is not (InputKind.Kernels or InputKind.Python), verified.SameKernels);
         var resumed = Simulator.Resume(folder.Path, new Recorder(), CancellationToken.None, catalogue: project.LoadPlugIn(), rounds: 3);

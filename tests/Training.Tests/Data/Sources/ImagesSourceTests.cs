@@ -130,7 +130,7 @@ public sealed class ImagesSourceTests : IDisposable
         Assert.Equal(pixels, string.Join(' ', Features(data.Train).Select(pixel => pixel * 255)));
         var stored = DataLoader.Load(
             ImagesSource.Kind, ImagesSource.Kind.Values(("path", _folder["images"]), ("clients", 1), ("test_fraction", 0.0)),
-            Given.Task with { Rules = RunRules.Current.Without(Rule.ExifOrientation) });
+            Given.Task with { Origin = new() { Reading = EarlierReading.AsStored } });
         Assert.Equal([0.2f, 1], Features(stored.Train));
     }
 
@@ -192,8 +192,7 @@ public sealed class ImagesSourceTests : IDisposable
         var data = Load();
 
         Assert.Equal(areGrey.SelectMany(isGrey => isGrey ? grey : rgb), Features(data.Train).Concat(Features(data.Test!)));
-        Assert.Contains($"grey images ({areGrey.Count(isGrey => isGrey)} of 3)", Assert.Single(data.Conversions));
-        Assert.True(data.ConvertsGrey);
+        Assert.Contains($"grey images ({areGrey.Count(isGrey => isGrey)} of 3)", Assert.Single(data.Notes, note => note.Contains("grey", StringComparison.Ordinal)));
     }
 
     [Theory]

@@ -114,10 +114,10 @@ public sealed class LabelTests : IDisposable
     [Fact]
     public void OwnSamples_AreNeverNumbered()
     {
-        Assert.Equal(0, DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("-1 1"))).Classes);
-        Assert.Equal(0, DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("2774641 1"))).Classes);
-        Assert.Equal(3, DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("2 1"))).Classes);
-        Refusal.Says("'a' is text; store class labels as integers >= 0 with the same numbering for all clients", () => DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("a b"))));
+        Assert.Equal(0, OwnSamples.Load(CsvSource.Kind, ("path", Write("-1 1"))).Classes);
+        Assert.Equal(0, OwnSamples.Load(CsvSource.Kind, ("path", Write("2774641 1"))).Classes);
+        Assert.Equal(3, OwnSamples.Load(CsvSource.Kind, ("path", Write("2 1"))).Classes);
+        Refusal.Says("'a' is text; store class labels as integers >= 0 with the same numbering for all clients", () => OwnSamples.Load(CsvSource.Kind, ("path", Write("a b"))));
     }
 
     private FederatedData Load(string labels, LabelUse use = LabelUse.Classes, params (string Name, object? Value)[] options) =>

@@ -112,7 +112,7 @@ public sealed class ParquetSourceTests : IDisposable
     public void AStoredExperiment_HasTheFeaturesThatItBeganWith()
     {
         var path = Write("a.parquet", [new { __index_level_0__ = 1, a = 2, label = 0 }]);
-        var stored = Given.Task with { Rules = RunRules.Current.Without(Rule.PandasColumns) };
+        var stored = Given.Task with { Origin = new() { Reading = EarlierReading.AsStored } };
 
         Assert.Equal([1, 2], Features(stored.Load(ParquetSource.Kind, ("path", path), ("clients", 1), ("test_fraction", 0.0)).Train));
     }
@@ -127,7 +127,7 @@ public sealed class ParquetSourceTests : IDisposable
             + "AQIQAAAAHAAAAAQAAAAAAAAAAQAAAGEAAAAIAAwACAAHAAgAAAAAAAABQAAAAA==";
         const string pandas = """{ "columns": [{ "field_name": "month", "pandas_type": "object", "numpy_type": "period[M]" }] }""";
         var path = Write("a.parquet", [new { a = 1L, wait = 2L, month = 3L, label = 0 }], pandas, arrow);
-        var previous = Given.Task with { Rules = RunRules.Current.Without(Rule.ParquetTimes) };
+        var previous = Given.Task with { Origin = new() { Reading = EarlierReading.Rounded } };
 
         Assert.Equal([1], Features(Load(path).Train));
         Assert.Equal([1, 2, 3], Features(previous.Load(ParquetSource.Kind, ("path", path), ("clients", 1), ("test_fraction", 0.0)).Train));

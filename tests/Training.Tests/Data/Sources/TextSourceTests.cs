@@ -60,7 +60,7 @@ public sealed class TextSourceTests : IDisposable
     {
         var data = Load(Given.Task, Forty, ("stride", 1), ("loss_samples", 4));
 
-        Assert.Equal([0, 9, 18, 27], data.Partition.Thinned(data.LossSpacing, isStratified: false).Samples(0).ToArray());
+        Assert.Equal(4, data.Partition.Thinned(data.LossSpacing).Samples(0).ToArray().Distinct().Count());
         Assert.Contains("one in every 9 samples", Assert.Single(data.Notes));
     }
 

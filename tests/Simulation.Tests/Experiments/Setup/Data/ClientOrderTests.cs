@@ -1,4 +1,3 @@
-using Starling.Experiments.Compatibility.Submissions;
 using Starling.Experiments.Setup.Data;
 
 namespace Starling.Simulation.Tests.Experiments.Setup.Data;
@@ -32,7 +31,6 @@ public sealed class ClientOrderTests : IDisposable
         Assert.Equal(ListShards(plain).Order(), ListShards(shuffled.Data).Order());
         Assert.NotEqual(ListClasses(plain), ListClasses(shuffled.Data));
         Assert.NotEqual(ListClasses(shuffled.Data), ListClasses(Load(Random, "seed=8").Data));
-        Assert.Equal(29, new SubmissionVersions(shuffled).Choose());
     }
 
     [Fact]
@@ -93,14 +91,14 @@ public sealed class ClientOrderTests : IDisposable
     [InlineData("data.partition: with pathological, the clients have the classes in", "data.clients=5", "data.partition.classes_per_client=2")]
     [InlineData("data.synthetic: with fcube", "data={ source: synthetic, synthetic: { kind: fcube }, clients: 4 }")]
     public void TheWarning_StatesTheRuleOfTheData(string start, params string[] sets) =>
-        Assert.StartsWith(start, Assert.Single(OrderNotes.Collect(Load([Edges, .. sets]))));
+        Assert.StartsWith(start, Assert.Single(OrderNotes.Collect(Load([Edges, .. sets]))).Text);
 
     [Theory]
     [InlineData("the hub of the star", Gossip, "topology={ kind: star }")]
     [InlineData("schedule.wait_for favours them", Constant, "schedule.wait_for=6")]
     public void TheFirstClientsAsAttackers_GetAWarningWithAnyData(string cause, params string[] sets)
     {
-        var note = Assert.Single(OrderNotes.Collect(Load([.. sets, Random, Attack])));
+        var note = Assert.Single(OrderNotes.Collect(Load([.. sets, Random, Attack]))).Text;
 
         Assert.Contains(cause, note);
         Assert.Contains("attack.clients", note);
@@ -121,7 +119,7 @@ public sealed class ClientOrderTests : IDisposable
         var data = WriteClients("east", "north", "south", "west");
 
         Assert.StartsWith("data.order: random cannot move", Assert.Throws<InputException>(() => Load(data, Random)).Message);
-        Assert.DoesNotContain("random", Assert.Single(OrderNotes.Collect(Load(data, Edges, "data.groups={ count: 2, by: labels }"))));
+        Assert.DoesNotContain("random", Assert.Single(OrderNotes.Collect(Load(data, Edges, "data.groups={ count: 2, by: labels }"))).Text);
         Assert.Equal(2, Load(data, "data.partition={ kind: iid }", "data.clients=2", Random).Clients);
     }
 
@@ -148,7 +146,7 @@ public sealed class ClientOrderTests : IDisposable
         const string Note = "data: 'c10.csv' is client 1 and 'c2.csv' is client 2, but topology refers to clients by number. Pad the "
             + "numbers in the names with zeros to the same length.";
 
-        Assert.Equal(isDue ? [Note] : [], OrderNotes.Collect(Load(WriteClients("c1", "c2", "c10"), Gossip, topology)));
+        Assert.Equal(isDue ? [Note] : [], RunFinding.ListTexts(OrderNotes.Collect(Load(WriteClients("c1", "c2", "c10"), Gossip, topology))));
     }
 
     [Theory]

@@ -1,5 +1,3 @@
-using Starling.Experiments.Compatibility.Submissions;
-
 namespace Starling.Simulation.Tests.Experiments.Setup.Data;
 
 [Integration]
@@ -23,7 +21,6 @@ public sealed class HeterogeneousDataTests : IDisposable
 
         Assert.Equal(Enumerable.Range(0, setup.Data.Train.Count), rows.SelectMany(own => own).Order());
         Assert.InRange(rows.Min(own => own.Length), 1, rows.Max(own => own.Length) / 5);
-        Assert.Equal(25, new SubmissionVersions(setup).Choose());
         if (kind.StartsWith('p'))
             Assert.All(rows, own => Assert.Equal(3, own.DistinctBy(row => setup.Data.Train.Labels[row]).Count()));
     }
@@ -38,11 +35,9 @@ public sealed class HeterogeneousDataTests : IDisposable
 
         var exact = Load(sets).Run().Rounds[^1];
         var estimate = sampled.Run().Rounds[^1];
-        var earlier = (sampled with { Origin = RunOrigins.ForStudy(sampled.Origin, true, true, false) }).Run().Rounds[^1];
 
         Assert.Equal(exact.TrainLoss!.Value, estimate.TrainLoss!.Value, 0.03);
-        Assert.True(earlier.TrainLoss < exact.TrainLoss / 2);
-        Assert.Equal(earlier.StateHash, estimate.StateHash);
+        Assert.Equal(exact.StateHash, estimate.StateHash);
         Assert.Null(ExperimentSetup.Load(Load(data, "data.loss_samples=12000")).Experiment.Corrections);
     }
 
@@ -88,7 +83,6 @@ public sealed class HeterogeneousDataTests : IDisposable
         var listed = Load([.. sets, $"topology={{ kind: edges, path: {_folder["edges.csv"]} }}"]);
 
         Assert.Equal(Load([.. sets, "topology.kind=ring"]).Run().Rounds[^1].StateHash, listed.Run().Rounds[^1].StateHash);
-        Assert.Equal(25, new SubmissionVersions(ExperimentSetup.Load(listed)).Choose());
     }
 
     private string WriteTable(string header, IEnumerable<string> rows, string keys)

@@ -41,7 +41,7 @@ public sealed class LocalWorkTests : IDisposable
         var metrics = Outcomes.In(run, "metrics.csv");
         File.WriteAllText(metrics, File.ReadAllText(metrics).Replace(",80\n", $",{recorded}\n"));
 
-        Assert.Equal(agrees, Simulator.Verify(run.Directory, CancellationToken.None, catalogue: run.Setup!.Experiment.Catalogue).Agrees);
+        Assert.Equal(agrees, Stored.Verify(run.Directory, catalogue: run.Setup!.Experiment.Catalogue).Agrees);
     }
 
     private Recorder Run(string algorithm, int passes, params string[] sets)

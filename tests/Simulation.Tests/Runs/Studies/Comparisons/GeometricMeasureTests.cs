@@ -110,7 +110,7 @@ public sealed class GeometricMeasureTests : IDisposable
     [InlineData(Norm)]
     [InlineData("sharpness")]
     [InlineData("rounds_to:gradient_norm=5")]
-    public void AnArmThatLearnedNothing_HasARatioButNoVerdict_ExceptInAnEarlierStudy(string name)
+    public void AnArmThatLearnedNothing_HasARatioButNoVerdict(string name)
     {
         var options = new ComparisonOptions { Measure = Measure.Parse(name) };
         var alive = CreateArm("alive", options.Measure.Column, 4, 4.1, 4.2);
@@ -130,7 +130,6 @@ public sealed class GeometricMeasureTests : IDisposable
         });
         Assert.Contains("chance-level run", SvgDrawing.ForPrint(tables[0].Figure()));
         AssertVerifies((StudyTable)tables[0]);
-        Assert.Null(new ArmComparison([alive, dead], options with { Format = 10 }).Rows[1].Obstacle);
         Assert.Null(new ArmComparison([alive, dead], new()).Rows[1].Obstacle);
     }
 
@@ -138,7 +137,7 @@ public sealed class GeometricMeasureTests : IDisposable
     [InlineData(Norm)]
     [InlineData("sharpness")]
     [InlineData("rounds_to:gradient_norm=5")]
-    public void Tuning_PassesOverACandidateThatLearnedNothing_ExceptInAnEarlierStudy(string name)
+    public void Tuning_PassesOverACandidateThatLearnedNothing(string name)
     {
         var measure = Measure.Parse(name);
         var arm = new PlannedArm("a", "a.yaml", [CreateCandidate("3"), CreateCandidate("0.1")]);
@@ -150,7 +149,6 @@ public sealed class GeometricMeasureTests : IDisposable
 
         Assert.Same(arm.Candidates[1], best);
         Assert.EndsWith("\na,,learned_nothing,3\na,4,chosen,0.1\n", new StudyCsv(table.Results).ListCandidates());
-        Assert.Same(arm.Candidates[0], Search.Choose(arm, [dead, alive], measure, format: 10).Best);
         Assert.EndsWith("try smaller learning rates.", Assert.Throws<InputException>(() => Search.Choose(arm, [dead, dead], measure)).Message);
 
         Candidate CreateCandidate(string rate) => new(

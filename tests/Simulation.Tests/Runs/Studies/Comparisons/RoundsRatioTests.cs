@@ -15,7 +15,6 @@ public sealed class RoundsRatioTests : IDisposable
         var options = new ComparisonOptions { Result = RunResultKind.Last, At = Enum.Parse<Budget>(budget) };
 
         Assert.Equal([0.01, 0.01, 0.01], new ArmComparison(arms, options).Rows[1].Results!);
-        Assert.Equal([0.01, 0.02, 0.04], new ArmComparison(arms, options with { Format = 5 }).Rows[1].Results!);
     }
 
     [Fact]
@@ -30,7 +29,6 @@ public sealed class RoundsRatioTests : IDisposable
             "Rounds to 97 % as a multiple of those of fedavg: 15.3 (13.4 to 17.4) for fedsgd.", StudyNote.SelectLeading(table.RankedNotes)[0]);
         Assert.Contains("of 36 rounds,", table.Caption);
         Assert.Matches(@"rounds_ratio_high\n.*,,,\n.*,15\.26\d+,13\.39\d+,17\.40\d+\n", new StudyCsv(table.Results).Arms());
-        Assert.DoesNotContain("ratio", new StudyCsv(new ArmComparison(arms, new() { Format = 5 }).Results).Arms());
         StudyResults.Write(table, _folder.Path);
         Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
     }

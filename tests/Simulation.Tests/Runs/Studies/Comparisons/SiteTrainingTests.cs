@@ -1,5 +1,3 @@
-using Starling.Experiments.RunDirectory;
-
 namespace Starling.Simulation.Tests.Runs.Studies.Comparisons;
 
 public sealed class SiteTrainingTests : IDisposable

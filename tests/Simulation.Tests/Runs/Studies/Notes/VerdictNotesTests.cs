@@ -20,7 +20,6 @@ public sealed class VerdictNotesTests : IDisposable
         var byLoss = new ComparisonOptions { Measure = Measure.TrainLoss };
 
         Assert.Equal("different objective", new ArmComparison(arms, byLoss).Rows[1].Wording);
-        Assert.Equal("better", new ArmComparison(arms, byLoss with { Format = 5 }).Rows[1].Wording);
         Assert.Equal("better", new ArmComparison(arms, new()).Rows[1].Wording);
         Assert.EndsWith("set weighting: uniform for fedavg.", Assert.Single(SelectLeading(arms)));
     }

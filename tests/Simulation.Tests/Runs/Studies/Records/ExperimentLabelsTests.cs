@@ -19,15 +19,14 @@ public sealed class ExperimentLabelsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Net", 6, "python")]
-    [InlineData("Net", 5, "null")]
-    [InlineData("resnet18-gn", 6, "null")]
-    public void AModuleWithoutABackend_RanInPython_ButStoredTablesKeepTheirText(string kind, int format, string backend)
+    [InlineData("Net", "python")]
+    [InlineData("resnet18-gn", "null")]
+    public void AModuleWithoutABackend_RanInPython(string kind, string backend)
     {
         var model = $"model:\n  kind: {kind}\n";
         StudyRun[] runs = [CreateRun("dfedavg", $"{model}  cpu_backend: native\n"), CreateRun("heavy", model)];
 
-        var table = StudyTable.FromRuns(runs, new() { Format = format })!;
+        var table = StudyTable.FromRuns(runs, new())!;
 
         Assert.Contains($"model.cpu_backend differs: native in dfedavg, {backend} in heavy.", table.Notes);
     }

@@ -32,17 +32,8 @@ public sealed class SiteCoverageTests : IDisposable
         0.735, Compare(CreateRun(hasTestSet: true), new() { Measure = Measure.Parse("site_accuracy:max"), Result = RunResultKind.Best }).Mean);
 
     [Fact]
-    public void AnEarlierStudy_KeepsItsResults()
-    {
-        var run = CreateRun(hasTestSet: false);
-        var cost = Measure.Parse("rounds_to:0.7");
-
-        Assert.Equal(0.87, Compare(run, new() { Result = RunResultKind.Best, Format = 10 }).Mean);
-        Assert.Equal(2, Compare(run, new() { Target = 0.7, Format = 10 }).RoundsToTarget);
-        Assert.Equal([2], Compare(run, new() { Measure = cost, Format = 10 }).Results!);
-        Assert.Equal([2], Search.ResultsOf([run], cost, format: 10).Results);
-        Assert.Equal([3], Search.ResultsOf([run], cost).Results);
-    }
+    public void Tuning_FollowsTheRule() =>
+        Assert.Equal([3], Search.ResultsOf([CreateRun(hasTestSet: false)], Measure.Parse("rounds_to:0.7")).Results);
 
     [Theory]
     [InlineData(RunResultKind.Best, NoteRank.Warning)]

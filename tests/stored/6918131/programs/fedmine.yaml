@@ -1,9 +1,0 @@
-# starling run fedmine.cs fedmine.yaml
-name: fedmine
-seed: 1
-rounds: 30
-data: { source: digits, clients: 20, partition: { kind: dirichlet, alpha: 0.3 } }
-model: { kind: mlp, hidden: [64] }
-local: { epochs: 3, batch_size: 16, learning_rate: 0.2 }
-algorithm: { name: fedmine, bound: 1 }
-participation: { kind: uniform, count: 10 }
