@@ -200,7 +200,9 @@ services:
     # Long-term support releases get fixes for one year. This one is supported until July 2027.
     image: docker.io/prom/prometheus:v3.13.2
     profiles: [observability]
-    command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus, --storage.tsdb.retention.time=30d]
+    command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus, --storage.tsdb.retention.time=30d, "--web.listen-address=127.0.0.1:9090"]
+    # Prometheus has no login, so it listens on loopback, and Grafana shares its network namespace. Grafana has no TLS.
+    ports: ["127.0.0.1:${GRAFANA_PORT:-3000}:3000"]
     volumes:
       - ./deploy/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./deploy/alerts.yml:/etc/prometheus/alerts.yml:ro
@@ -240,7 +242,6 @@ services:
       - grafana:/var/lib/grafana
       - grafana-secrets:/run/secrets:ro
     tmpfs: [/tmp]
-    ports: ["${STARLING_BIND:-127.0.0.1}:${GRAFANA_PORT:-3000}:3000"]
     healthcheck:
       test: [CMD, wget, -q, -O, "-", "http://127.0.0.1:3000/api/health"]
       interval: 10s
@@ -256,7 +257,7 @@ services:
     deploy:
       resources:
         limits: { cpus: "1", memory: 512m }
-    networks: [cluster]
+    network_mode: service:prometheus
 
 networks:
   cluster:

@@ -131,7 +131,7 @@ internal static class PageBenchmark
     private static async Task<ILookup<string, string>> IdsAsync(Uri page, CancellationToken cancellation)
     {
         const string Data = "data: ";
-        using var http = new HttpClient();
+        using var http = new HttpClient(new AsOwner());
         using var events = new StreamReader(await http.GetStreamAsync(new Uri(page, "v1/experiments/events"), cancellation));
         var line = "";
         while (!line.StartsWith(Data, StringComparison.Ordinal))

@@ -12,7 +12,7 @@ internal sealed class Silos : IDisposable
 
     private readonly List<Process> _processes = [];
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-silos-");
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = new(new AsOwner());
 
     // Of the first silo.
     private (string Grpc, string Http)? _urls;
@@ -116,7 +116,8 @@ internal sealed class Silos : IDisposable
         var data = Path.Combine(_folder.FullName, $"{_processes.Count}");
         string[] cluster = database is null
             ? []
-            : ["--database", database, "--cluster", "bench", "--silo-port", $"{FreePort.Next()}", "--gateway-port", $"{FreePort.Next()}"];
+            : ["--database", database, "--cluster", "bench", "--insecure",
+                "--silo-port", $"{FreePort.Next()}", "--gateway-port", $"{FreePort.Next()}"];
         string[] serve = [.. prefix, Checkout.Tool, "serve", "--data", data, "--device", "cpu", "--urls", $"{grpc},{http}", .. cluster];
         _processes.Add(Process.Start("/bin/sh", ["-c", "exec \"$@\" >\"$0\" 2>&1", $"{data}.log", .. serve]));
         _urls ??= (grpc, http);

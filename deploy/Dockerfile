@@ -30,7 +30,8 @@ RUN apt-get update \
     && apt-get install -y --no-install-recommends curl libgssapi-krb5-2 openssl \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin starling \
-    && install -d -o starling -g starling -m 0700 /data
+    && install -d -o starling -g starling -m 0700 /data \
+    && install -d -o starling -g starling -m 0755 /run/single-token
 COPY --from=build /app /app
 # Every image has the examples, because the Python overrides run `admin` in a server image.
 COPY --from=build /source/examples /starling/examples

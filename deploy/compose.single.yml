@@ -1,7 +1,7 @@
 # One silo (Orleans server process) with file storage, reachable from this machine only. It needs no database or secrets.
 #   docker compose -f deploy/compose.single.yml up -d
 #   docker compose -f deploy/compose.single.yml run --rm client submit examples/quickstart.yaml --watch
-# It has no TLS or authentication, so publish its ports on 127.0.0.1 only. See docs/operations.md to allow remote access.
+# It has no TLS, so publish its ports on 127.0.0.1 only. See docs/operations.md to allow remote access.
 name: starling-single
 
 # Rotate the logs so that they cannot fill the disk.
@@ -15,10 +15,19 @@ services:
     image: starling/server:${STARLING_VERSION:-local}
     pull_policy: never
     build: { context: .., dockerfile: deploy/Dockerfile, target: server }
+    # The service `client` may run as any user, so it gets a readable copy of a token in a volume that only these two mount.
+    entrypoint:
+      - /bin/sh
+      - -ec
+      - |
+        [ -s /data/admin-token ] || /app/starling token create --role admin --data /data >/data/admin-token
+        install -m 644 /data/admin-token /run/single-token/admin-token
+        exec /app/starling "$$@"
+      - starling
     command: [serve, --json, --data=/data, "--urls=http://0.0.0.0:5080,http://0.0.0.0:5081", --insecure, --hosts=silo]
     environment:
       STARLING_HEALTH_URL: http://127.0.0.1:5081/alive
-    volumes: ["silo:/data"]
+    volumes: ["silo:/data", "token:/run/single-token"]
     tmpfs: ["/tmp:mode=1777,size=1g"]
     ports: ["127.0.0.1:${SILO_1_GRPC_PORT:-5080}:5080", "127.0.0.1:${SILO_1_HTTP_PORT:-5081}:5081"]
     healthcheck:
@@ -44,10 +53,11 @@ services:
     profiles: [client]
     pull_policy: never
     build: { context: .., dockerfile: deploy/Dockerfile, target: client }
+    entrypoint: [/bin/sh, -ec, 'STARLING_TOKEN="$$(cat /run/single-token/admin-token)" exec /app/starling "$$@"', starling]
     command: [list]
     environment:
       STARLING_SERVER: http://silo:5080
-    volumes: ["client:/data"]
+    volumes: ["client:/data", "token:/run/single-token:ro"]
     tmpfs: ["/tmp:mode=1777,size=256m"]
     depends_on:
       silo: { condition: service_healthy }
@@ -63,3 +73,4 @@ services:
 volumes:
   silo:
   client:
+  token:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import sys
 import tempfile
 import warnings
@@ -236,7 +237,7 @@ def resume(
     _require_run(directory, "manifest.json")
     program = _find_stored_plug_in(directory) if plug_in is None else [os.fspath(plug_in)]
     options = [] if rounds is None else [f"--rounds={rounds}"]
-    command.call(["resume", *program, os.fspath(path), *options, "--json"], Progress(on_round).show)
+    command.call(["resume", *program, *_find_stored_module(directory), os.fspath(path), *options, "--json"], Progress(on_round).show)
     return Run(path)
 
 
@@ -356,6 +357,12 @@ def _find_stored_plug_in(directory: Path) -> List[str]:
         return []
     copy = directory / "inputs" / program["name"]
     return [str(copy)] if copy.exists() else []
+
+
+def _find_stored_module(directory: Path) -> List[str]:
+    text = (directory / "experiment.yaml").read_text(encoding="utf-8")
+    module = re.search(r'^model:\n  kind: torchscript\n(?:  .*\n)*?  path: "?(inputs/[^"\n]+)', text, re.MULTILINE)
+    return [] if module is None else [str(directory / module[1])]
 
 
 @contextmanager

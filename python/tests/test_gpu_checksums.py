@@ -84,7 +84,7 @@ def test_checksums_change_only_the_state_hash_and_survive_spilling(runs):
 
 
 @needs_second_device
-def test_a_run_of_worker_3_continues_to_hash_the_bytes(home, runs):
+def test_a_run_of_worker_3_continues_with_checksums_to_the_same_model(home, runs):
     [path] = (home / "runs" / "earlier").glob("*/manifest.json")
     manifest = json.loads(path.read_text().replace(", with checksums", ""))
     manifest["packages"]["Starling Python worker"] = "3"
@@ -92,5 +92,6 @@ def test_a_run_of_worker_3_continues_to_hash_the_bytes(home, runs):
 
     code, output = call("resume", "net.py", path.parent, "--rounds", 4, cwd=home)
 
-    assert code == 0 and "kernel" not in output, output
-    assert read_state_hashes(starling.load(path.parent))[2:] == read_state_hashes(runs["cpu"])[2:]
+    assert code == 0 and "different kernels" in output, output
+    assert starling.load(path.parent).hash == runs["gpu"].hash
+    assert read_state_hashes(starling.load(path.parent))[2:] == read_state_hashes(runs["gpu"])[2:]

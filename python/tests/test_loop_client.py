@@ -143,15 +143,17 @@ def test_unsupported_experiments_and_wrong_tensors_end_the_client(federation, mo
         name = federation.call("submit", "loop.yaml", *sets).split()[-1]
         try:
             yield from rounds(federation.address, 0, 10, Path("token-0").read_text(), name)
-        except ValueError:
+        except (ValueError, ConnectionError):
             federation.call("cancel", name)
             raise
 
     save_model({f"w{number}": torch.zeros(2) for number in range(10)})
     private = ["model={kind: linear}", "local.privacy={kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.00001}"]
-    for settings in ["algorithm.name=fedau"], ["compression.up.kind=sign"], private:
+    for settings in ["algorithm.name=fedau"], ["compression.up.kind=sign"]:
         with pytest.raises(ValueError, match="supports only fedavg"):
             next(join(*settings))
+    with pytest.raises(ConnectionError, match="noise would follow from the seed"):
+        next(join(*private))
     for change, message in ({}, "unchanged"), ({"w7": np.ones((2, 1))}, r"w7 is \(2, 1\) here"), ({"v": 1}, "but missing in the experiment"):
         with pytest.raises(ValueError, match=message):
             for work in join():

@@ -414,4 +414,5 @@ def test_an_earlier_run_keeps_its_rounds_and_continues_with_the_corrections(fold
     run = package.load(earlier)
     assert "the method personal is ignored" in output
     assert run["gradients"].tolist() == [2 * 2 * 10 * 16] * 2 + [2 * 10 * 16]
-    assert run["personal_accuracy"][-1] > 0.5
+    # The method returns a model of zeros, which only guesses.
+    assert run["personal_accuracy"][-2] > 0.5 > run["personal_accuracy"][-1]

@@ -148,10 +148,12 @@ def test_a_task_that_uses_the_names_for_itself_trains_as_before(runs):
     assert "OwnNames.fit is not called by Starling" in runs["names"].notes
 
 
-def test_a_stored_run_keeps_its_steps_and_its_evaluation(tmp_path):
+def test_a_stored_run_keeps_its_steps_and_has_a_known_fault(tmp_path):
     stored = shutil.copytree(ROOT / "python" / "tests" / "stored" / "c6559b6f" / "own-names", tmp_path / "run")
     code, output = call("verify", stored / "inputs" / "names.py", stored)
-    assert code == 0 and "the run has a known fault" in " ".join(output.split()), output
+    assert "started this run with that fault" in " ".join(output.split()), output
+    # With the recorded kernels, the corrected accuracy differs but the model does not. Other kernels compare only the losses.
+    assert code == 0 or json.loads((stored / "manifest.json").read_text())["hashes"]["final"] in output, output
 
 
 def test_an_optimizer_that_an_algorithm_of_the_plug_in_calls_is_left_to_it(plug_in):

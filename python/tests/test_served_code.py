@@ -93,9 +93,10 @@ class Server:
         environment = {**os.environ, **self.variables, "STARLING_CERT_PASSWORD": "secret", "DOTNET_PROCESSOR_COUNT": "2"}
         with open("server.log", "w") as log:
             self.process = subprocess.Popen(line, env=environment, stdout=log, stderr=log, start_new_session=True)
-        wait_for(lambda: "data: " in self.read_log() or self.process.poll() is not None)
+        wait_for(lambda: "token file: " in self.read_log() or self.process.poll() is not None)
         assert self.process.poll() is None, self.read_log()
         grpc, self.http = re.findall(r"^(?:gRPC|HTTP): (\S+)", self.read_log(), re.MULTILINE)
+        self.owner = Path(re.search("^token file: (.*)", self.read_log(), re.MULTILINE)[1]).read_text().strip()
         self.options = ["--server", grpc, *(["--token-file", "token"] if self.token else [])]
 
     def stop(self):
@@ -110,7 +111,7 @@ class Server:
         return Path("server.log").read_text()
 
     def request(self, path, body=None):
-        headers = {"Content-Type": "application/json", **({"Authorization": f"Bearer {self.token}"} if self.token else {})}
+        headers = {"Content-Type": "application/json", "Authorization": f"Bearer {self.token or self.owner}"}
         request = urllib.request.Request(f"{self.http}/v1/experiments{path}", None if body is None else json.dumps(body).encode(), headers)
         with WITHOUT_PROXY.open(request, timeout=120) as response:
             return response.read().decode()

@@ -236,7 +236,7 @@ def test_micro_batch_restores_evaluation_batches_of_64_and_leaves_training_alone
     assert runs["earlier"].hash == runs["Sized"].hash
 
 
-def test_a_run_of_an_earlier_worker_is_still_evaluated_in_batches_of_64(home, runs, tmp_path):
+def test_a_run_of_an_earlier_worker_continues_with_the_current_batches_and_says_so(home, runs, tmp_path):
     stored = shutil.copytree(runs["Sized"].path, tmp_path / "run")
     manifest = json.loads((stored / "manifest.json").read_text())
     manifest["packages"]["Starling Python worker"] = "2"
@@ -245,7 +245,8 @@ def test_a_run_of_an_earlier_worker_is_still_evaluated_in_batches_of_64(home, ru
     code, output = call("resume", "evaluated.py", stored, "--rounds", 3, cwd=home)
 
     assert code == 0, output
-    assert list(starling.load(stored)["test_size"]) == [16, 16, 64]
+    assert list(starling.load(stored)["test_size"]) == [16, 16, 16]
+    assert "with earlier versions of Starling, set model.micro_batch: 64" in " ".join(output.split())
     # The progress and the summary show the task's metric.
     assert re.search(r"size 64, loss .* best +size +train loss", output, re.DOTALL), output
 

@@ -24,6 +24,7 @@ internal sealed class PlugInCode(IReadOnlyList<PlugInFile> files)
     {
         foreach (var file in files)
         {
+            PrivateFiles.CreateFolder(folder);
             var path = Path.Combine(folder, file.Name);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             using var stream = new FileStream(path, FileMode.CreateNew);

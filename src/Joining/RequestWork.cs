@@ -65,6 +65,7 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         WantsFinalModel = request.DryRun is null,
         SendsStatistics = true,
         SendsCounts = true,
+        SecretNoise = true,
     };
 
     /// <summary>Opens the state folder, once the server has named the experiment. Further calls do nothing.</summary>

@@ -30,9 +30,10 @@ internal static class ServerChannel
             KeepAlivePingTimeout = patience ?? _patience,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         };
-        return GrpcChannel.ForAddress(server, new GrpcChannelOptions
+        var tokens = new TokenHandler(server, new ProxyAnswers(handler));
+        return GrpcChannel.ForAddress(tokens.Target, new GrpcChannelOptions
         {
-            HttpHandler = new ProxyAnswers(handler),
+            HttpHandler = tokens,
             DisposeHttpClient = true,
             MaxReceiveMessageSize = MaxMessage,
         });

@@ -31,7 +31,7 @@ internal sealed partial class StateFolder : IDisposable
             throw new StarlingException("The experiment ID sent by the server is not a valid directory name.");
         _home = LocateHome(folder, experiment, client);
         var isNew = !Directory.Exists(_home);
-        Directory.CreateDirectory(_home);
+        PrivateFiles.CreateFolder(_home);
         try
         {
             _lock = new FileStream(Path.Combine(_home, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);

@@ -1,5 +1,3 @@
-using Starling.Experiments.Setup.Algorithm;
-
 namespace Starling.Runs;
 
 /// <summary>What a run leaves for people: curves.svg and report.html. All of it follows from the run's other files.</summary>
@@ -15,8 +13,6 @@ internal sealed class RunReport(
 
     private const string TimelineNote =
         "Each line is an aggregation; the update that it waited for is outlined. Open timeline.json in ui.perfetto.dev for more.";
-
-    private bool HasSeededNoise => SeededNoise.Find(manifest.Privacy?.Notes) is not null;
 
     /// <summary>Reads what a complete run has left.</summary>
     /// <exception cref="InputException">It is no complete run, or has no views.json, as those of the first version.</exception>
@@ -50,8 +46,7 @@ internal sealed class RunReport(
         var run = ListedRun.From("run", Path.GetFileName(folder.Path), manifest.Status, text, curves);
         new ReportPage(experiment.Name, RunConfiguration.From(text).DescribeRun(views), [new(run, curves.Thin(), views)])
         {
-            Above = Html.Tiles(Tiles()) + RenderFindings()
-                + (HasSeededNoise ? Html.Paragraph($"Differential privacy: {views.Guarantee}.") : ""),
+            Above = Html.Tiles(Tiles()) + RenderFindings(),
             Static = Html.Charts(charts) + RenderTimeline(),
             Below = string.Concat(
                 Html.Section("Metrics", MetricsTable.Render(records, requested)),
@@ -91,9 +86,12 @@ internal sealed class RunReport(
     // What matters first: of a private run ε, of an asynchronous one its time and staleness, and then what every run has.
     private IEnumerable<(string Value, string Name)> Tiles()
     {
-        var caveat = HasSeededNoise ? "; simulated, no protection" : "";
-        if (manifest.Privacy is { Epsilon: { } epsilon, Delta: { } delta })
-            yield return (NumberFormat.Number(epsilon, 5), $"epsilon, with delta {NumberFormat.Number(delta, 5)}{caveat}");
+        if (manifest.Privacy is { Epsilon: { } epsilon, Delta: { } delta } privacy)
+        {
+            var name = PrivacyRows.NameEpsilon(privacy);
+            yield return (NumberFormat.Number(epsilon, 5), $"{name}, with delta {NumberFormat.Number(delta, 5)}");
+        }
+
         var isStale = records.Any(r => r.ExtraOf("staleness_max") > 0);
         (string, string)? time = records is [.., { SimulatedSeconds: { } simulated }]
             ? (NumberFormat.Duration((double)simulated, 3), Quantity.NameTime(views.IsRealTime))

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Starling.Server.Security;
 
 namespace Starling.Chaos;
 
@@ -10,6 +11,7 @@ public sealed class Deployment : IDisposable
     private readonly SmallDisk? _disk;
     private readonly Progress _progress;
     private readonly Network? _network;
+    private readonly string? _token;
     private int _clients;
 
     /// <param name="silos">Number of servers.</param>
@@ -33,6 +35,10 @@ public sealed class Deployment : IDisposable
             }),
         ];
         _progress = new(Path.Combine(data, "silo0"), database);
+
+        // The owner's token counts only in the server's own network namespace.
+        if (network is not null)
+            _token = new ServerOptions { Data = Path.Combine(data, "silo0"), Database = database }.Tokens(TimeProvider.System).Create(Role.Admin, null, null);
         foreach (var silo in Silos)
             silo.Start();
     }
@@ -62,7 +68,7 @@ public sealed class Deployment : IDisposable
     /// <summary>Waits until all servers are healthy.</summary>
     public async Task AwaitCluster(CancellationToken limit)
     {
-        using var http = new HttpClient();
+        using var http = new HttpClient(new AsOwner());
         foreach (var silo in Silos)
         {
             while (!await IsHealthy(silo))
@@ -94,7 +100,7 @@ public sealed class Deployment : IDisposable
         var others = await File.ReadAllBytesAsync(Path.Combine(folder, OutsideData.Others), cancellation);
         object file = new { name = OutsideData.Others, content = others };
         var id = await Submit(new { experiment = OutsideData.Of(experiment), attachments = new[] { file } }, cancellation);
-        return (id, new(Silos[_clients++ % Silos.Count].GrpcUrl, id, folder));
+        return (id, new(Silos[_clients++ % Silos.Count].GrpcUrl, id, folder, _token));
     }
 
     /// <summary>Submits an experiment to the first server, as soon as that answers.</summary>
@@ -103,7 +109,9 @@ public sealed class Deployment : IDisposable
 
     private async Task<string> Submit(object body, CancellationToken cancellation)
     {
-        using var http = new HttpClient { BaseAddress = Silos[0].Url };
+        using var http = new HttpClient(new AsOwner()) { BaseAddress = Silos[0].Url };
+        if (_token is not null)
+            http.DefaultRequestHeaders.Authorization = new("Bearer", _token);
         while (true)
         {
             try

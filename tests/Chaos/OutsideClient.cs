@@ -10,7 +10,7 @@ public sealed class OutsideClient : IDisposable
     /// <param name="server">Where gRPC is served.</param>
     /// <param name="experiment">The experiment's id.</param>
     /// <param name="folder">Its data, its state and its log.</param>
-    public OutsideClient(Uri server, string experiment, string folder)
+    public OutsideClient(Uri server, string experiment, string folder, string? token = null)
     {
         _log = Path.Combine(folder, "log");
         string[] join =
@@ -19,7 +19,10 @@ public sealed class OutsideClient : IDisposable
             "--client-id", $"{OutsideData.Client}", "--data", Path.Combine(folder, OutsideData.Own), "--state", Path.Combine(folder, "state"),
             "--retry-seconds", Patience,
         ];
-        _process = TestProcess.Launch(new("/bin/sh", ["-c", "exec dotnet \"$@\" >\"$0\" 2>&1", _log, .. join]));
+        _process = TestProcess.Launch(new("/bin/sh", ["-c", "exec dotnet \"$@\" >\"$0\" 2>&1", _log, .. join])
+        {
+            Environment = { ["STARLING_TOKEN"] = token },
+        });
     }
 
     /// <summary>What it said last, once it has ended.</summary>

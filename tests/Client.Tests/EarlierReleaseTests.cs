@@ -47,7 +47,7 @@ public sealed class EarlierReleaseTests : IDisposable
         CopyRun("fedspeed");
 
         await using var page = await PageServer.StartAsync(_folder["runs"], 0);
-        using var http = new HttpClient();
+        using var http = new HttpClient(new AsOwner());
         var list = System.Text.Json.Nodes.JsonNode.Parse(await http.GetStringAsync($"{page.Url}v1/experiments/newest"))!;
         var id = (string)list["runs"]![0]!["id"]!;
 

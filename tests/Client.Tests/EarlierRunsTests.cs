@@ -78,7 +78,7 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.StartsWith("identical: every round of 6 runs", output, StringComparison.Ordinal);
     }
 
-    // The hashes of its files decide which runs a study reuses, so the corrected runs stand beside the faulty ones.
+    // The hashes of its files decide which runs a study reuses, so the corrected runs are stored next to the faulty ones.
     [Fact]
     public async Task AStudyWithFaultyRuns_IsNotIdentical_AndReusesNoneOfThem()
     {
@@ -238,7 +238,7 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.Equal(ExitCode.Done, (await Captured.RunAsync("report", old, later)).Code);
 
         await using var page = await PageServer.StartAsync(_folder["runs"], 0);
-        using var http = new HttpClient();
+        using var http = new HttpClient(new AsOwner());
         var listed = await http.GetStringAsync($"{page.Url}v1/experiments/newest");
         Assert.Equal(2, listed.Split("\"complete\"").Length - 1);
     }

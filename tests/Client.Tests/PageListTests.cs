@@ -70,13 +70,13 @@ public sealed class PageListTests : IDisposable
         await RunAsync();
         await using var server = await PageServer.StartAsync(_folder["runs"], 0);
         using var nginx = await Nginx.StartAsync(port => $"server {{ listen 127.0.0.1:{port}; location / {{ proxy_pass {server.Url}; }} }}");
-        await using var browser = await Browser.OpenAsync(nginx.Address);
+        await using var browser = await Browser.OpenAsync(new(server.Owner.SignIn(nginx.Address)));
         await browser.WaitAsync("document.querySelectorAll('#charts canvas').length === 3");
 
         await RunAsync();
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('2 runs')");
         // What reads the stream of changes gets them, too.
-        using var http = new HttpClient();
+        using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", AsOwner.FindToken(server.Url)) } };
         using (var events = new StreamReader(await http.GetStreamAsync(new Uri(nginx.Address, "/v1/experiments/events"))))
             Assert.Equal("event: runs", await events.ReadLineAsync());
         await server.DisposeAsync();
@@ -91,7 +91,7 @@ public sealed class PageListTests : IDisposable
         await RunAsync();
         await using var server = await PageServer.StartAsync(_folder["runs"], 0);
         using var relay = new Relay(server.Url);
-        await using var browser = await Browser.OpenAsync(relay.Address);
+        await using var browser = await Browser.OpenAsync(new(server.Owner.SignIn(relay.Address)));
         await browser.WaitAsync("document.querySelectorAll('#charts canvas').length === 3");
 
         // If the browser's open connections are busy, it makes a new one for the list. That one must be silent too.
@@ -120,7 +120,7 @@ public sealed class PageListTests : IDisposable
         await using var server = await PageServer.StartAsync(_folder["runs"], 0);
         await using var browser = await Browser.OpenAsync(server.Url);
         await browser.WaitAsync($"runs.size === {Listed}");
-        using var http = new HttpClient();
+        using var http = new HttpClient(new AsOwner());
         var all = (await http.GetFromJsonAsync<JsonNode>(new Uri(server.Url, "/v1/experiments/newest?count=1000")))!["runs"]!.AsArray();
         var oldest = (string)all[^1]!["id"]!;
 

@@ -127,7 +127,7 @@ public sealed class PageStudyTests : IDisposable
     {
         await RunStudyAsync();
         await using var server = await PageServer.StartAsync(_folder["runs/study/dfedavg"], 0);
-        using var http = new HttpClient { BaseAddress = server.Url };
+        using var http = new HttpClient(new AsOwner()) { BaseAddress = server.Url };
 
         var list = await http.GetFromJsonAsync<JsonNode>("/v1/experiments/newest");
 
@@ -140,7 +140,7 @@ public sealed class PageStudyTests : IDisposable
     {
         await RunStudyAsync();
         await using var server = await PageServer.StartAsync(_folder["runs"], 0);
-        using var http = new HttpClient { BaseAddress = server.Url };
+        using var http = new HttpClient(new AsOwner()) { BaseAddress = server.Url };
         var list = await http.GetFromJsonAsync<JsonNode>("/v1/experiments/newest");
         var id = (string?)list!["studies"]![0]!["runs"]![0];
 

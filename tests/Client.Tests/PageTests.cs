@@ -79,19 +79,21 @@ public sealed class PageTests : IDisposable
     }
 
     [BrowserFact]
-    public async Task AServerThatIsStartedAgain_IsTakenUpByTheOpenPage()
+    public async Task ThePrintedAddress_SignsTheOwnerIn_AlsoAfterARestart()
     {
         Directory.CreateDirectory(_folder["runs"]);
         var server = await PageServer.StartAsync(_folder["runs"], 0);
-        await using var browser = await Browser.OpenAsync(server.Url);
-        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('No runs yet')");
+        await using var browser = await Browser.OpenAsStrangerAsync(new(server.Owner.SignIn(server.Url)));
+        await browser.WaitAsync("document.getElementById('status')?.innerText.startsWith('No runs yet') && !location.href.includes('token')");
 
         await server.DisposeAsync();
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling is not responding')");
         await RunAsync();
         await using var next = await PageServer.StartAsync(_folder["runs"], server.Url.Port);
+        await browser.WaitAsync("!document.getElementById('sign-in').hidden");
+        await browser.GoAsync(new(next.Owner.SignIn(next.Url)));
 
-        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('1 run,')");
+        await browser.WaitAsync("document.getElementById('status')?.innerText.startsWith('1 run,')");
     }
 
     [BrowserFact]
@@ -192,7 +194,7 @@ public sealed class PageTests : IDisposable
     public async Task Requests_AreForThisServerAndItsRuns(HttpStatusCode expected, string host, string path)
     {
         await using var server = await PageServer.StartAsync(_folder.Path, 0);
-        using var http = new HttpClient();
+        using var http = new HttpClient(new AsOwner());
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server.Url, path)) { Headers = { Host = host } };
 
         using var reply = await http.SendAsync(request);
@@ -247,7 +249,7 @@ public sealed class PageTests : IDisposable
     // The next event of the stream.
     private static async Task<(string Id, JsonArray Runs)> NextListAsync(Uri server, string last = "")
     {
-        using var http = new HttpClient { DefaultRequestHeaders = { { "Last-Event-ID", last } } };
+        using var http = new HttpClient(new AsOwner()) { DefaultRequestHeaders = { { "Last-Event-ID", last } } };
         using var reader = new StreamReader(await http.GetStreamAsync(new Uri(server, "/v1/experiments/events")));
         // Comments may come first.
         while (await reader.ReadLineAsync() != "event: runs")

@@ -152,8 +152,8 @@ public sealed class PageViewTests : IDisposable
         foreach (var metric in (string[])["f1_macro", "epsilon"])
             Assert.Equal(MetricsCsv.Read(run.Metrics).Select(r => r.Extra![metric]), await ChartAsync(browser, metric));
         var told = (string?)await browser.EvaluateAsync("document.getElementById('run').innerText");
-        Assert.Matches(@"^ε \S+\s+with delta 0\.001\s", told);
-        Assert.Contains("Differential privacy: epsilon ", told);
+        Assert.Matches(@"^ε \S+\s+with delta 0\.001; simulated\s", told);
+        Assert.Contains("Differential privacy: simulated epsilon ", told);
         Assert.Empty(browser.Errors);
     }
 

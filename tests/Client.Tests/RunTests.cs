@@ -38,7 +38,7 @@ public sealed class RunTests : IDisposable
         var (_, output, _) = await RunAsync(run);
         var (_, json, _) = await RunAsync([.. run, "--json"]);
 
-        Assert.Matches("\nprivacy:       epsilon (5|4[.]99[0-9]*) with delta 0[.]001, for adding or removing one sample\n", output);
+        Assert.Matches("\nprivacy:       simulated epsilon (5|4[.]99[0-9]*) with delta 0[.]001, for adding or removing one sample\n", output);
         Assert.Equal(5, (double)JsonNode.Parse(json.Trim().Split('\n')[^1])!["privacy"]!["target_epsilon"]!);
     }
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
-using Grpc.Net.Client;
+using Starling.Joining;
 using Starling.Protos.Transfer;
 using Starling.Protos.V1;
 
@@ -30,7 +30,7 @@ internal sealed class LoadClient(Uri server, int number)
     /// <returns>What the server said at the end, or why the stream broke.</returns>
     public async Task<string> Run()
     {
-        using var channel = GrpcChannel.ForAddress(server);
+        using var channel = ServerChannel.Open(server);
         using var call = new Federation.FederationClient(channel).Join();
         using var ended = new CancellationTokenSource();
         _outbox.Post(new() { Hello = new() { Protocol = 1, Client = (uint)number } });

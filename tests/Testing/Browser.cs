@@ -32,6 +32,18 @@ public sealed class Browser : IAsyncDisposable
     /// <summary>Exceptions, and what the console shows as an error.</summary>
     public ConcurrentQueue<string> Errors { get; } = new();
 
+    /// <summary>Whether <see cref="GoAsync"/> gives the page its owner's token, as if the tab had opened the printed address.</summary>
+    public bool SignsIn { get; set; } = true;
+
+    /// <summary>Opens a page without a token.</summary>
+    public static async Task<Browser> OpenAsStrangerAsync(Uri address)
+    {
+        var browser = await OpenAsync(new("about:blank"));
+        browser.SignsIn = false;
+        await browser.GoAsync(address);
+        return browser;
+    }
+
     /// <summary>Opens a page.</summary>
     /// <param name="chromium">The process to open it in; by default the one that all tests share.</param>
     public static async Task<Browser> OpenAsync(Uri address, int width = 1280, int height = 900, bool isDark = false, Chromium? chromium = null)
@@ -63,10 +75,16 @@ public sealed class Browser : IAsyncDisposable
     }
 
     /// <summary>Goes to another page; what that loads may still be on its way.</summary>
-    public Task GoAsync(Uri address)
+    public async Task GoAsync(Uri address)
     {
         _hasLeftEmptyPage = address.Scheme != "about";
-        return _tab.CallAsync("Page.navigate", new() { ["url"] = address.ToString() });
+        if (SignsIn && AsOwner.FindToken(address) is { } token)
+        {
+            var source = $"if (location.port === '{address.Port}') sessionStorage.setItem('token', '{token}')";
+            await _tab.CallAsync("Page.addScriptToEvaluateOnNewDocument", new() { ["source"] = source });
+        }
+
+        await _tab.CallAsync("Page.navigate", new() { ["url"] = address.ToString() });
     }
 
     /// <summary>Sets the window's size in pixels, and whether its user prefers dark pages.</summary>

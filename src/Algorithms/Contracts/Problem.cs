@@ -18,6 +18,9 @@ public sealed record Problem(Vector X0, ParameterLayout Layout, int Clients, Sur
     /// </summary>
     public double? SamplingRate { get; init; }
 
+    /// <summary>Whether some clients have data of their own, so that the server's privacy noise must be secret.</summary>
+    internal bool HasRealClients { get; init; }
+
     /// <summary>The communication graph if nodes exchange in pairs; otherwise null.</summary>
     internal Graph? Graph { get; init; }
 

@@ -93,7 +93,7 @@ internal sealed class DpFedAvg(double clip, double sigma, PrivacyNoise noise, Op
         var (problem, optimizer) = (settings.Problem, new Optimizer(options.Section("optimizer")!, settings.Problem.Layout));
         var eta = options.Number("server_learning_rate");
         var rate = RateSchedule.Create(options.Section("schedule")!, new(eta, problem.Rounds, optimizer.HasMomentum));
-        var noise = new PrivacyNoise(options["noise"] as float[]);
+        var noise = problem.HasRealClients ? PrivacyNoise.Secret : new(options["noise"] as float[]);
         return FederatedRuntime.Of(
             new DpFedAvg(options.Number("clip"), options.Number("noise_multiplier"), noise, optimizer, rate), settings);
     }

@@ -66,7 +66,7 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
         var batch = ctx.Options.BatchSize switch
         {
             null => Batch.Full(samples),
-            { } size when IsPoisson => Sample(Math.Min(1, (double)size / samples)),
+            { } size when IsPoisson => Sample(size),
             { } size => Next(size),
         };
         return batch with { Draws = new(ctx.Key, (ctx.IsOfPersonalSteps ? PersonalDraws : 0) + (_batches++ * Largest), ctx.Steps) };
@@ -86,14 +86,16 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
         return batch;
     }
 
-    // Every sample with probability q, independently of the others.
-    private Batch Sample(double q)
+    // Every sample with the probability q, independently of the others.
+    private Batch Sample(int size)
     {
         Begin();
+        var q = Math.Min(1, (double)size / samples);
+        var secret = ctx.Options.Noise.IsSecret ? SecretNoise.CreateFromSystem() : null;
         var count = 0;
         for (var i = 0; i < samples; i++)
         {
-            if (_random!.NextDouble() < q)
+            if (secret?.DrawBernoulli(size, samples) ?? _random!.NextDouble() < q)
                 _order[count++] = i;
         }
 

@@ -9,6 +9,12 @@ internal sealed class PrivacyNoise(float[]? stored)
     /// <summary>Noise that is drawn.</summary>
     public static PrivacyNoise Drawn { get; } = new(null);
 
+    /// <summary>Noise from the operating system, for real clients.</summary>
+    public static PrivacyNoise Secret { get; } = new(null) { IsSecret = true };
+
+    /// <summary>Whether the noise, and the sampling of batches, ignore the seed.</summary>
+    public bool IsSecret { get; private init; }
+
     /// <summary>Option <c>noise</c>.</summary>
     public static Option Key { get; } =
         new(
@@ -31,8 +37,9 @@ internal sealed class PrivacyNoise(float[]? stored)
         if (stored is null)
         {
             var numbers = new float[d];
+            var secret = IsSecret ? SecretNoise.CreateFromSystem() : null;
             for (var j = 0; j < d; j++)
-                numbers[j] = (float)random.NextNormal();
+                numbers[j] = (float)(secret?.DrawNormal() ?? random.NextNormal());
             return like.Like(numbers);
         }
 

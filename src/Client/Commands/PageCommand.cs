@@ -24,7 +24,7 @@ internal sealed class PageCommand(Terminal terminal)
         });
         return new ExampleCommand(
             "page",
-            "Serve a dashboard for the running and finished runs in a directory. It listens on localhost only.",
+            "Serve a dashboard for the running and finished runs in a directory. It listens on localhost, and admits only you.",
             "starling page",
             "starling page results --port 8000")
         {
@@ -35,7 +35,9 @@ internal sealed class PageCommand(Terminal terminal)
     private async Task ExecuteAsync(ParseResult parsed, CancellationToken cancellation)
     {
         await using var server = await PageServer.StartAsync(parsed.GetValue(_folder)!, parsed.GetValue(_port), cancellation);
-        await terminal.Out.WriteLineAsync($"page: {server.Url}");
+        var address = new DashboardAddress(server.Url, server.Owner, terminal.IsInteractive);
+        terminal.Out.WriteValue("page: ", address.Text);
+        address.WriteTokenFile(terminal.Out);
         await terminal.Out.WriteLineAsync("Press Ctrl-C to stop the dashboard.");
         await terminal.Out.FlushAsync(cancellation);
         var over = new TaskCompletionSource();

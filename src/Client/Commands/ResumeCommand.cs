@@ -5,10 +5,7 @@ internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
 {
     private const int MaxListedRuns = 10;
 
-    private readonly Argument<string> _directory = new("run-dir")
-    {
-        Description = "The run directory, or the experiment id with --server.",
-    };
+    private readonly RunArgument _directory = new("resume", "The run directory, or the experiment id with --server.");
     private readonly Option<int?> _rounds = new("--rounds")
     {
         Description = "Extend the run to N rounds in total. The result is identical to a run started with N rounds.",
@@ -24,17 +21,18 @@ internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
         "starling resume runs/quickstart/20260101-120000-1a2b3c4d --rounds 500",
         "starling resume quickstart-20260101-120000-1a2b3c4d --server http://127.0.0.1:5080")
     {
-        _directory, _rounds, _server.All, _displays.All,
+        _directory.Argument, _rounds, _server.All, _displays.All,
     }.Does(ExecuteAsync);
 
     private async Task<int> ExecuteAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var (run, display) = (parsed.GetValue(_directory)!, _displays.Create(parsed, terminal));
+        var (run, trusted) = _directory.Read(parsed, catalogue);
+        var display = _displays.Create(parsed, terminal);
         if (!_server.IsGiven(parsed))
         {
             var directory = FindRun(run, parsed.GetValue(_rounds));
             return await new RunWatch(terminal, display).FollowAsync(
-                watch => Simulator.Resume(directory, watch, cancellation, catalogue: catalogue, rounds: parsed.GetValue(_rounds)));
+                watch => Simulator.Resume(directory, watch, cancellation, catalogue: trusted, rounds: parsed.GetValue(_rounds)));
         }
 
         if (parsed.GetValue(_rounds) is { } rounds)

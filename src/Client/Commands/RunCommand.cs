@@ -213,7 +213,9 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
     {
         var page = await PageServer.StartAsync(Directory.CreateDirectory(directory).FullName, port: 0, cancellation);
         var command = $"starling page {terminal.Error.QuotePath(directory)}";
-        await terminal.Error.WriteLineAsync($"page: {page.Url} (until Ctrl-C; reopen it with `{command}`)");
+        var address = new DashboardAddress(page.Url, page.Owner, terminal.IsErrorInteractive);
+        terminal.Error.WriteVerbatim($"page: {address.Text} (until Ctrl-C; reopen it with `{command}`)");
+        address.WriteTokenFile(terminal.Error);
         return page;
     }
 

@@ -126,6 +126,7 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
             outputs = outputs.Append(Path.Combine(folder, StudyCsv.TuningName));
         foreach (var (i, arm) in arms.Index())
             InputGuard.For(request.Paths[i % request.Paths.Length], arm.Experiment).Check("--out", outputs);
+        StudyPackage.RequireOwnOutputs(folder, outputs.Append(Path.Combine(folder, PackageReview.ListName)));
         Gpus?.CheckGpus(arms.SelectMany(arm => arm.Candidates).Select(candidate => candidate.Experiment));
         return new(folder, arms, request.Seeds, remote, request.Measure, Gpus)
         {

@@ -5,7 +5,7 @@ internal static class VerifyCommand
 {
     public static Command Create(Terminal terminal, Catalogue catalogue)
     {
-        var directory = new Argument<string>("run-dir") { Description = "A run directory, a study directory or a study.zip." };
+        var directory = new RunArgument("verify", "A run directory, a study directory or a study.zip.");
         var runs = new Option<int?>("--runs") { Description = "For a study: repeat only N of its runs.", HelpName = "N" };
         return new ExampleCommand(
             "verify",
@@ -13,15 +13,15 @@ internal static class VerifyCommand
             "starling verify runs/quickstart/20260101-120000-1a2b3c4d",
             "starling verify study.zip --runs 3")
         {
-            directory, runs,
+            directory.Argument, runs,
         }.Does((parsed, cancellation) => Task.Run(() =>
         {
-            var path = parsed.GetValue(directory)!;
+            var (path, trusted) = directory.Read(parsed, catalogue);
             if (File.Exists(path) || File.Exists(Path.Combine(path, StudyFile.Name)))
-                return Verify(StudyVerification.Run(path, parsed.GetValue(runs), catalogue, cancellation), terminal);
+                return Verify(StudyVerification.Run(path, parsed.GetValue(runs), trusted, cancellation), terminal);
             if (parsed.GetValue(runs) is not null)
                 throw new InputException($"--runs: {path} is a single run, not a study; remove the option.");
-            var repetition = new RunRepetition(path, "verify", catalogue)
+            var repetition = new RunRepetition(path, "verify", trusted)
             {
                 ReportChange = note => terminal.Error.WriteLine($"note: {note}"),
             };

@@ -1,5 +1,3 @@
-using Starling.Experiments.Setup.Algorithm;
-
 namespace Starling.Client.Display;
 
 /// <summary>What is written when a run is finished.</summary>
@@ -24,7 +22,7 @@ internal static class Summary
         WriteMainTable(terminal, end, progress, [.. taskMetrics.Take(TaskMetrics)]);
         WriteMetrics(terminal, progress.RequestedMetrics);
         var remark = WriteFindings(terminal, end);
-        if ((PrivacyRows.Guarantee(end.Privacy) ?? SeededNoise.Find(progress.Plan.Notes)) is { } guarantee)
+        if (PrivacyRows.Guarantee(end.Privacy) is { } guarantee)
             terminal.Out.WriteLine($"privacy:       {guarantee}");
         if (end.Best is var (column, round, value))
             terminal.Out.WriteLine($"best model:    round {round}, {column} {NumberFormat.Number(value)}, in {RunFolder.BestModelName}");

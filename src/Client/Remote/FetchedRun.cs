@@ -90,6 +90,8 @@ internal static class FetchedRun
             await foreach (var chunk in server.FetchRun(id, allowsIncomplete, cancellation))
             {
                 var path = Path.Combine([coming.FullName, .. chunk.Name.Split('/').Select(FileName)]);
+                if (chunk.Name != last && chunk.Name.StartsWith("inputs/", StringComparison.Ordinal))
+                    PrivateFiles.CreateFolder(new RunFolder(coming.FullName).Inputs);
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
                 // A file whose chunks do not follow each other has been sent twice, and is refused.
                 await using var file = new FileStream(path, chunk.Name == last ? FileMode.Append : FileMode.CreateNew);

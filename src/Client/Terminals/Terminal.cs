@@ -25,6 +25,9 @@ internal sealed record Terminal(TextWriter Raw, TextWriter Errors, bool IsIntera
     /// <summary>Errors, warnings, notes and hints.</summary>
     public TerminalWriter Error => field ??= new(Errors, IsErrorInteractive ? Screen : null);
 
+    /// <summary>Whether it writes to the standard streams of this process.</summary>
+    public bool IsOfProcess { get; private init; }
+
     public static Terminal OfProcess()
     {
         Console.OutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
@@ -32,6 +35,7 @@ internal sealed record Terminal(TextWriter Raw, TextWriter Errors, bool IsIntera
         {
             IsErrorInteractive = !Console.IsErrorRedirected,
             Screen = Screen.Detect(),
+            IsOfProcess = true,
         };
     }
 

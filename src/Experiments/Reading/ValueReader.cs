@@ -78,7 +78,7 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
         if (key.Kind == OptionKind.File && TakesInputsOnly && !Input().IsMatch(scalar.Text))
             return Fault(scalar, path, Travels);
         var full = ProjectPath.Resolve(scalar.Text, folder);
-        return key.Kind != OptionKind.File || File.Exists(full) || (key.TakesFolder && Directory.Exists(full))
+        return key.Kind != OptionKind.File || faults.Origin.IsOnlyShown || File.Exists(full) || (key.TakesFolder && Directory.Exists(full))
             ? full
             : Fault(scalar, path, TakesInputsOnly
                 ? $"there is no attachment {Path.GetFileName(full)}; send it with the experiment"

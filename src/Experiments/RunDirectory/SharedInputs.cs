@@ -4,7 +4,7 @@ namespace Starling.Experiments.RunDirectory;
 
 /// <summary>
 /// The files that the runs of one output directory read, once each: DIRECTORY/.data/SHA-256, read-only. A run's folder <c>inputs</c> has
-/// hard links to them; where the file system has none, it has copies.
+/// hard links to them. It has copies if the file system has no links, or if that directory belongs to another account.
 /// </summary>
 /// <param name="output">The output directory; null: nothing is shared, every run has copies of its own.</param>
 internal sealed partial class SharedInputs(string? output)
@@ -26,7 +26,7 @@ internal sealed partial class SharedInputs(string? output)
         }
 
         var hash = ComputeHash(write, copy: null);
-        if (TryLink(Share(write, hash, _folder), target))
+        if (PrivateFiles.CreateFolder(_folder) && TryLink(Share(write, hash, _folder), target))
             return hash;
         Copy(write, target);
         Protect(target);
@@ -47,7 +47,7 @@ internal sealed partial class SharedInputs(string? output)
     public static string? FindHash(RunFolder run, FileInfo copy)
     {
         var folder = new DirectoryInfo(Path.Combine(run.Path, "..", "..", Name));
-        FileInfo[] shared = folder.Exists ? folder.GetFiles() : [];
+        FileInfo[] shared = folder.Exists ? folder.GetFiles("*", new EnumerationOptions { IgnoreInaccessible = true }) : [];
         var same = Array.FindAll(shared, file => file.Length == copy.Length && file.LastWriteTimeUtc == copy.LastWriteTimeUtc);
         return same is [var only] && PlugInCode.IsHash(only.Name) ? only.Name : null;
     }
@@ -64,7 +64,6 @@ internal sealed partial class SharedInputs(string? output)
         var shared = Path.Combine(folder, content.Sha256);
         if (IsWhole(shared, content.Length))
             return shared;
-        Directory.CreateDirectory(folder);
 
         // Written aside, then linked, which unlike a move fails where another run was first: all of them then share that one's file.
         var aside = $"{shared}.{Environment.MachineName}-{Environment.ProcessId}-{Environment.CurrentManagedThreadId}.tmp";

@@ -93,6 +93,9 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
         new("complete-rounds",
             "data.external_clients: a round that one of them has not evaluated can be chosen by output.best, or reach stop_at_accuracy",
             RanksRoundsBySites),
+        new(PrivacyAccount.SecretNoiseCorrection,
+            "data.external_clients: the privacy noise follows from the seed, so it protects only sites that have a privacy rule",
+            setup => setup is { Privacy: not null, Problem.HasRealClients: true }),
     ];
 
     /// <summary>The reading by which a resumed run keeps the fault. With none, it continues by today's rule.</summary>

@@ -130,7 +130,7 @@ internal sealed class SitePolicy
 
     private void AddPrivacyRule(Place place, Node value)
     {
-        Privacy = PrivacyRule.Parse(ParseNumbers(value), place, _errors);
+        Privacy = PrivacyRule.Parse(ParseNumbers(value), _folder, place, _errors);
         if (Privacy is null)
             return;
         foreach (var entry in ((MapNode)value).Entries.Where(entry => entry.Key == PrivacyRule.LedgerKey))

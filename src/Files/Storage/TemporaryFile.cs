@@ -6,9 +6,7 @@ internal static class TemporaryFile
     /// <summary>Returns a file with the content that a function writes, positioned at its start.</summary>
     public static FileStream Create(Action<FileStream> write)
     {
-        var file = new FileStream(
-            Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, 1 << 16,
-            FileOptions.DeleteOnClose);
+        var file = PrivateFiles.CreateFile(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), FileOptions.DeleteOnClose);
         try
         {
             write(file);

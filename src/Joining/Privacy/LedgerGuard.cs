@@ -3,44 +3,55 @@ namespace Starling.Joining.Privacy;
 /// <summary>Stops a join that would overlook the site's spent budget, before it connects.</summary>
 internal sealed class LedgerGuard(string state, Action<string> report)
 {
-    // Its presence says that the directory has been used with a named ledger. Its text is only for people.
+    // Its presence says that the directory has been used with a ledger. Its text is only for people.
     private readonly string _marker = Path.GetFullPath(Path.Combine(state, "named-ledger"));
-    private readonly string _stateLedger = Path.Combine(state, PrivacyLedger.FileName);
 
-    /// <param name="isDryRun">Whether a named ledger may be created.</param>
+    // Before version 0.5, this was the default place.
+    private readonly string _stateLedger = Path.GetFullPath(Path.Combine(state, PrivacyRule.DefaultLedger));
+
+    /// <param name="isDryRun">Whether a new ledger may be created.</param>
     /// <exception cref="InputException">The join must not send anything.</exception>
     public void Check(PrivacyRule? rule, bool isDryRun)
     {
-        if (rule?.Ledger is not null)
+        if (rule is not null)
         {
-            RequireNamedLedger(new(state, rule), isDryRun);
+            RequireLedger(new(rule), isDryRun);
         }
-        else if (File.Exists(_marker))
+        else if (File.Exists(_marker) || File.Exists(_stateLedger))
         {
-            throw new InputException(
-                $"--allow: {state} has been used with the privacy ledger {ReadMarker()}; join with a privacy rule that names it.");
-        }
-        else if (rule is null && File.Exists(_stateLedger))
-        {
-            report($"warning: {state} has a privacy ledger, but this join has no privacy rule, so its updates are not protected.");
+            var ledger = File.Exists(_marker) ? ReadMarker() : _stateLedger;
+            throw new InputException($"--allow: {state} has been used with the privacy ledger {ledger}; join with its privacy rule.");
         }
     }
 
-    private void RequireNamedLedger(PrivacyLedger ledger, bool isDryRun)
+    private void RequireLedger(PrivacyLedger ledger, bool isDryRun)
     {
-        if (File.Exists(_stateLedger) && RealPath.Resolve(_stateLedger) != ledger.FilePath)
-        {
-            throw new InputException(
-                $"--allow: privacy.ledger names {ledger.FilePath}, but --state has a ledger of its own; to continue that budget, "
-                + $"name {Path.GetFullPath(_stateLedger)}.");
-        }
-
         if (Directory.Exists(ledger.FilePath))
             throw new InputException($"--allow: privacy.ledger names the directory {ledger.FilePath}; name a file.");
+        if (File.Exists(_stateLedger) && RealPath.Resolve(_stateLedger) != ledger.FilePath)
+            MoveStateLedger(ledger);
         if (!File.Exists(ledger.FilePath))
             CreateLedger(ledger, isDryRun);
         if (!File.Exists(_marker))
             WriteMarker(ledger.FilePath);
+    }
+
+    // The marker comes first, so that the next join can finish a move that a crash has interrupted.
+    private void MoveStateLedger(PrivacyLedger ledger)
+    {
+        var content = File.ReadAllText(_stateLedger);
+        if (!File.Exists(_marker) && !File.Exists(ledger.FilePath))
+            WriteMarker(ledger.FilePath);
+        var isMoving = File.Exists(_marker) && ReadMarker() == ledger.FilePath;
+        if (!isMoving || (!ledger.TryCreate(content) && File.ReadAllText(ledger.FilePath) != content))
+        {
+            throw new InputException(
+                $"--allow: the rule's ledger is {ledger.FilePath}, but --state has a ledger of its own; to continue that budget, "
+                + $"set privacy.ledger to {_stateLedger}.");
+        }
+
+        File.Delete(_stateLedger);
+        report($"moved the privacy ledger from {state} to {ledger.FilePath}");
     }
 
     private void CreateLedger(PrivacyLedger ledger, bool isDryRun)

@@ -10,18 +10,15 @@ namespace Starling.Joining.Privacy;
 /// seeing earlier updates. Stopping at a budget is then valid only for an order that was fixed in advance (Feldman and Zrnic, "Individual
 /// privacy accounting via a Rényi filter", NeurIPS 2021).
 /// </summary>
-internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
+internal sealed class PrivacyLedger(PrivacyRule rule)
 {
-    public const string FileName = "privacy-ledger";
-
     private const string Magic = "starling-privacy-ledger-1\n";
     private const int MaxBytes = 1024;
 
     // Earlier versions call a divergence of 0 damaged. Every real charge is far greater than this.
     private const double NothingSpent = 1e-300;
 
-    /// <summary>The file that the rule names, or else that of the state directory.</summary>
-    public string FilePath { get; } = rule.Ledger ?? Path.GetFullPath(Path.Combine(folder, FileName));
+    public string FilePath => rule.Ledger;
 
     /// <summary>Returns the ε that is spent after some further updates.</summary>
     /// <exception cref="PrivacyRefusal">The ledger cannot be read.</exception>
@@ -34,23 +31,24 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
     {
         using var held = AcquireLock();
         var total = AddWithinBudget(Read(), steps, updates: 1);
-        Write(total);
+        Write(total.Format());
         return ToEpsilon(total);
     });
 
     /// <exception cref="PrivacyRefusal">The updates do not fit the budget, or the ledger cannot be read.</exception>
     public void RequireBudget(NoisySteps steps, int updates) => Guard(() => AddWithinBudget(Read(), steps, updates));
 
-    /// <summary>Writes a ledger with nothing spent, unless the file exists.</summary>
+    /// <summary>Writes the ledger, unless the file exists.</summary>
+    /// <param name="content">Another ledger to continue, or null if nothing is spent.</param>
     /// <returns>Whether it was written.</returns>
     /// <exception cref="PrivacyRefusal">The ledger cannot be written.</exception>
-    public bool TryCreate() => Guard(() =>
+    public bool TryCreate(string? content = null) => Guard(() =>
     {
         Directory.CreateDirectory(Path.GetDirectoryName(FilePath)!);
         using var held = AcquireLock();
         if (Path.Exists(FilePath))
             return false;
-        Write(new(ChooseOrder(), NothingSpent));
+        Write(content ?? new Total(ChooseOrder(), NothingSpent).Format());
         return true;
     });
 
@@ -76,9 +74,12 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
         bool IsEnough(double multiplier) => ToEpsilon(spent.Add(steps with { NoiseMultiplier = multiplier }, updates)) <= rule.Epsilon;
     }
 
-    private void Write(Total total)
+    private void Write(string content)
     {
-        AtomicFile.Write(FilePath, total.Format());
+        using var file = new AtomicFile(FilePath);
+        PrivateFiles.Protect(file.Stream.SafeFileHandle);
+        file.Stream.Write(Encoding.ASCII.GetBytes(content));
+        file.Commit();
         DiskFlush.FlushFiles([FilePath], root: Path.GetDirectoryName(FilePath)!);
     }
 
@@ -95,10 +96,6 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
         {
             using var file = SharedFile.OpenRead(FilePath);
             bytes = bytes[..file.ReadAtLeast(bytes, MaxBytes, throwOnEndOfStream: false)];
-        }
-        catch (FileNotFoundException) when (rule.Ledger is null)
-        {
-            return new(ChooseOrder(), 0);
         }
         catch (FileNotFoundException)
         {
@@ -142,7 +139,7 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw RejectLedger($"it cannot be used ({e.Message}); check the free space and the permissions, and join again");
+            throw RejectLedger($"it cannot be used ({e.Message}); check the free space and the permissions, or set privacy.ledger");
         }
     }
 

@@ -1,3 +1,4 @@
+using Starling.Algorithms.Privacy;
 using Starling.Training.Objectives;
 
 namespace Starling.Joining.Privacy;

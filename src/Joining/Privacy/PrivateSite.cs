@@ -1,3 +1,5 @@
+using Starling.Algorithms.Privacy;
+
 namespace Starling.Joining.Privacy;
 
 /// <summary>A site's part in one experiment under its privacy rule. Only this object holds the training rows.</summary>
@@ -21,7 +23,7 @@ internal sealed class PrivateSite
         _rule = rule;
         _client = options.Client;
         _steps = NoisySteps.From(offer.Experiment.Local, rule.Samples);
-        _ledger = new(options.State, rule);
+        _ledger = new(rule);
         _spent = _ledger.PredictEpsilon(_steps, updates: 0);
         var remaining = (int)Math.Max(0, offer.Experiment.Rounds - roundsDone);
         var planned = _ledger.PredictEpsilon(_steps, remaining);
@@ -92,6 +94,5 @@ internal sealed class PrivateSite
 }
 
 /// <summary>The options of <c>starling join</c> that a private site uses.</summary>
-/// <param name="State">The directory of the ledger, unless the rule names one.</param>
 /// <param name="Report">Receives lines for the site's user.</param>
-internal sealed record PrivateOptions(int Client, string DataFile, string State, Action<string> Report);
+internal sealed record PrivateOptions(int Client, string DataFile, Action<string> Report);

@@ -28,15 +28,13 @@ internal static class PrivacyRows
         PrivacyLoss After(double share) => account.After((int)Math.Ceiling(share * rounds))!;
     }
 
-    /// <summary>Returns the guarantee, with the warning for external clients. Null if there is neither.</summary>
-    public static string? Guarantee(ManifestPrivacy? privacy)
-    {
-        var warning = SeededNoise.Find(privacy?.Notes);
-        if (privacy is not { Epsilon: { } epsilon, Delta: { } delta })
-            return warning;
-        var guarantee = $"epsilon {Number(epsilon)} with delta {Number(delta)}, for adding or removing one {privacy.Hides}";
-        return warning is null ? guarantee : $"{guarantee}; but {warning}";
-    }
+    /// <summary>Returns the guarantee, or null if there is none.</summary>
+    public static string? Guarantee(ManifestPrivacy? privacy) => privacy is { Epsilon: { } epsilon, Delta: { } delta }
+        ? $"{NameEpsilon(privacy)} {Number(epsilon)} with delta {Number(delta)}, for adding or removing one {privacy.Hides}"
+        : null;
+
+    /// <summary>Noise that follows from the seed can be subtracted, so its ε is only what a deployment would have.</summary>
+    public static string NameEpsilon(ManifestPrivacy privacy) => privacy.HasSecretNoise ? "epsilon" : "simulated epsilon";
 
     // The sizes of external clients are unknown, so there may be no samples.
     private static (string Name, double Divisor) DescribeSum(RunSetup setup, PrivacyAccount account, int samples)

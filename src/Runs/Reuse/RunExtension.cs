@@ -29,6 +29,7 @@ internal static class RunExtension
     {
         if (!Directory.Exists(from.Inputs))
             return;
+        PrivateFiles.CreateFolder(to.Inputs);
         foreach (var path in Directory.GetFiles(from.Inputs, "*.py", SearchOption.AllDirectories))
             CopyMissing(path, from, to);
     }

@@ -26,8 +26,8 @@ internal sealed class MissingSites(ExperimentStore store, IGrainFactory grains)
             missing.ExceptWith(busy);
         }
 
-        var names = string.Join(", ", missing.Take(MaxObstacles).Select(info.Submission.FindSiteName));
-        var tokens = info.Submission.Sites is null ? "" : $", and that federation.sites has the right token names ({names})";
+        var names = string.Join(", ", missing.Take(MaxObstacles).Select(info.Submission.FindSiteName).OfType<string>());
+        var tokens = names == "" ? "" : $", and that federation.sites has the right token names ({names})";
         if (missing.Count > 0)
             reasons.Add($"Check that `starling join` runs at {Waiting.Names([.. missing])}{tokens}.");
         return reasons;

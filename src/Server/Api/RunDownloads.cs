@@ -15,7 +15,7 @@ internal sealed class RunDownloads(
 
     // Building loads the data and the model, of one experiment at a time to bound memory.
     private readonly SemaphoreSlim _building = new(1);
-    private readonly string _prefix = Path.GetFullPath(Path.Combine(options.Data, "incoming", "fetch-"));
+    private readonly string _prefix = Path.GetFullPath(DataFolder.LocateScratch(options.Data, "incoming/fetch-"));
     private int _number;
 
     /// <summary>Deletes the temporary folders that a crash has left. Call it before the first request.</summary>

@@ -105,6 +105,8 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         if (files.PlugIn is null && experiment.Catalogue.Program is not null && !PlugInUse.IsNeeded(experiment))
             experiment = Parse(files, Catalogue.BuiltIn);
         experiment = experiment with { Catalogue = experiment.Catalogue with { GraphWorkers = served.GraphWorkers } };
+        if (StoredCode.FindModule(experiment) is not null && served.CodeLoader is null)
+            throw new InputException("model.kind: a TorchScript module is code; start the server with --accept-code.");
         var target = silo.Trainers.First.Target;
         SubmissionRules.Check(experiment, target);
         SubmittedSamples.Check(experiment, files.SamplesHash);

@@ -44,7 +44,7 @@ public sealed record ServerOptions
     /// <summary>Additional values of the HTTP Host header that the server accepts.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
-    /// <summary>Whether the server may accept connections from other machines without TLS or tokens.</summary>
+    /// <summary>Whether the server may accept connections from other machines, or from other silos, without TLS.</summary>
     public bool IsInsecure { get; init; }
 
     /// <summary>The certificate for TLS, or null.</summary>
@@ -97,11 +97,7 @@ public sealed record ServerOptions
     public Tokens Tokens(TimeProvider time)
     {
         if (TokenFolder is not null || ConnectionString is not { } database)
-        {
-            var folder = Path.GetFullPath(TokenFolder ?? Data);
-            return new(new TokenFile(folder), time, folder, Data);
-        }
-
+            return new(Path.GetFullPath(TokenFolder ?? Data), time);
         if (!new TokenFile(Data).IsNew)
         {
             throw new InputException(
@@ -110,7 +106,7 @@ public sealed record ServerOptions
         }
 
         DatabaseStart.Prepare(database);
-        return new(new TokenTable(database, time), time, Data);
+        return new(new TokenTable(database, time), time);
     }
 }
 

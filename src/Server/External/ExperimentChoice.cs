@@ -9,9 +9,13 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
     /// <exception cref="RpcException">There is no such experiment, or there are several.</exception>
     public string Choose() => hello.Follow ? FindOldest() : OnlyOne();
 
-    /// <summary>Whether <c>federation.sites</c> admits the caller's token.</summary>
-    public bool IsInvited(Submission submission) => submission.Sites is null || caller.Role == Role.Admin
-        || (caller.Name is { } name && name == submission.FindSiteName((int)hello.Client));
+    /// <summary>Whether the experiment admits the caller's token. A client ID without a name is open to each of its tokens.</summary>
+    public bool IsInvited(Submission submission)
+    {
+        if (submission.Sites is null || caller.Role == Role.Admin)
+            return true;
+        return IsExternal(submission, hello.Client) && (submission.FindSiteName((int)hello.Client) ?? caller.Name) == caller.Name;
+    }
 
     private static RpcException Error(StatusCode code, string why) => new(new(code, why));
 

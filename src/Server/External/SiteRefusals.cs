@@ -23,6 +23,8 @@ internal static class SiteRefusals
             return $"{uses} {statistics.Keys} without explicit values, but this client cannot send statistics; update the client.";
         if (slot.Setup.SiteMetrics is not null && !hello.SendsCounts)
             return $"{uses} evaluation.metrics, but this client cannot send counts; update the client.";
+        if (slot.Setup is { Local.Privacy: not null, Problem.HasRealClients: true } && !hello.SecretNoise)
+            return $"{uses} local.privacy, but this client's noise would follow from the seed; use starling join 0.5.0 or later.";
 
         // Clients learned to exchange empty messages together with counts.
         if (slot.Dim == 0 && !hello.SendsCounts)

@@ -8,9 +8,17 @@ internal static class SiteRegistration
     private const int KeyedHashBytes = 40;
 
     /// <returns>A note for the client's user, or null.</returns>
-    /// <exception cref="RpcException">A hash is malformed, or the client has the columns of another one in a different order.</exception>
+    /// <exception cref="RpcException">A hash is malformed, the columns are in another order, or the client must not evaluate.</exception>
     public static string? Register(Slot slot, Ready ready, ExperimentStore store)
     {
+        // Sites evaluate a model before its commit. After a crash, they would get it again with other noise, which ε does not cover.
+        if (ready.Evaluates && slot.Setup.Privacy is { HasSecretNoise: true } privacy && privacy.After(1) is not null)
+        {
+            throw new RpcException(new(
+                StatusCode.FailedPrecondition,
+                "This experiment reports an epsilon, which does not cover evaluations at sites; join without test data."));
+        }
+
         var round = store.RoundsFinished(slot.Experiment.Id) + 1;
         var data = new ManifestSiteData(round, slot.Name, (int)ready.Samples, ReadHash(ready.TrainHash), ReadHash(ready.TestHash));
         var note = ready.ColumnHashes.IsEmpty ? null : CompareColumns(slot, ready.ColumnHashes.Span);

@@ -9,8 +9,10 @@ namespace Starling.Server.Security;
 /// Authenticates callers by the header <c>authorization: Bearer TOKEN</c>. The dashboard also accepts the token as the password of HTTP
 /// basic authentication, because browsers cannot send a bearer token.
 /// </summary>
+/// <param name="tokens">The stored tokens, or null if only the owner has access.</param>
 internal sealed class BearerHandler(
-    IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder, Tokens tokens, Rejections rejections)
+    IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder, Rejections rejections,
+    OwnerToken owner, Tokens? tokens = null)
     : AuthenticationHandler<AuthenticationSchemeOptions>(options, logger, encoder)
 {
     public new const string Scheme = "Bearer";
@@ -28,14 +30,17 @@ internal sealed class BearerHandler(
 
     protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {
+        var header = Request.Headers.Authorization.ToString();
+        var token = TokenOf(header) ?? "";
+        if (owner.Matches(token))
+            return Accept(new(Role.Admin, null));
+        if (tokens is null)
+            _why = "Open the address that `starling page` has printed, or enter the token from the file that it names.";
+        if (header == "" || tokens is null)
+            return AuthenticateResult.NoResult();
         var timeout = Request.Path.Value is "/metrics" or "/health" or "/alive" ? _monitoringTimeout : _refreshTimeout;
         await tokens.Refresh().WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var header = Request.Headers.Authorization.ToString();
-
-        // A server without tokens is open to everybody.
-        if (header == "")
-            return tokens.AreNone ? Accept(new(Role.Admin, null)) : AuthenticateResult.NoResult();
-        (var caller, _why) = tokens.Check(TokenOf(header) ?? "");
+        (var caller, _why) = tokens.Check(token);
         return caller is null ? AuthenticateResult.Fail(_why) : Accept(caller);
     }
 

@@ -8,20 +8,20 @@ internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimePro
 {
     private readonly OnDemandTimer _timer = new(TimeSpan.FromSeconds(1), time);
 
-    // Of each the token's id; null where it came before the server had any.
-    private readonly ConcurrentDictionary<OpenRequest, string?> _open = [];
+    // Of each the token's id.
+    private readonly ConcurrentDictionary<OpenRequest, string> _open = [];
 
     /// <summary>Serves a request whose caller is known.</summary>
     public async Task Serve(HttpContext http, RequestDelegate next)
     {
-        if (http.Features.Get<Caller>() is not { } caller)
+        if (http.Features.Get<Caller>() is not { Token: { } token })
         {
             await next(http);
             return;
         }
 
         using var request = new OpenRequest(http);
-        _open[request] = caller.Token;
+        _open[request] = token;
         _timer.Wake();
         try
         {
@@ -51,7 +51,7 @@ internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimePro
 
     private void EndInvalid()
     {
-        string?[] invalid = [.. _open.Values.Distinct().Where(token => !tokens.IsValid(token))];
+        string[] invalid = [.. _open.Values.Distinct().Where(token => !tokens.IsValid(token))];
         foreach (var (request, _) in _open.Where(open => invalid.Contains(open.Value)))
             rejections.Add(new(ProblemKind.Unauthenticated, "The token is no longer valid, so the request was terminated."), request.End());
     }

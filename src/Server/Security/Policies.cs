@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Starling.Server.Security;
 
@@ -22,6 +23,8 @@ internal static class Policies
             schemes.DefaultScheme = BearerHandler.Scheme;
             schemes.AddScheme<BearerHandler>(BearerHandler.Scheme, null);
         });
+        services.AddSingleton<OwnerToken>();
+        services.AddOptions<SocketTransportOptions>().Configure<OwnerToken>((sockets, owner) => owner.Announce(sockets));
         services.AddWebEncoders().AddTransient<BearerHandler>();
         services.AddAuthorizationBuilder()
             .AddPolicy(Admin, policy => policy.RequireRole(Admin))

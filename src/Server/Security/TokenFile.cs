@@ -40,14 +40,6 @@ internal sealed class TokenFile(string directory) : ITokenList
 
     public bool Remove(string id) => Change(records => records.RemoveAll(record => (string?)record?["id"] == id) > 0);
 
-    public void Clear()
-    {
-        if (IsNew)
-            return;
-        using var turn = Turn();
-        File.Delete(_path);
-    }
-
     // Serialised by the lock; true if there was something to change. What a newer version keeps of a token stays.
     private bool Change(Func<JsonArray, bool> change)
     {
@@ -58,10 +50,8 @@ internal sealed class TokenFile(string directory) : ITokenList
             return false;
         using var file = new AtomicFile(_path);
         JsonSerializer.Serialize(file.Stream, records, _json);
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(file.Stream.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        PrivateFiles.Protect(file.Stream.SafeFileHandle);
         file.Commit();
-        new AuthenticationMarker(directory).TryCreate();
         return true;
     }
 
@@ -81,7 +71,7 @@ internal sealed class TokenFile(string directory) : ITokenList
         {
             throw new StarlingException(
                 $"{_path}: this is not a list of tokens: {e.Message} Restore the file from a backup, or remove it and create new tokens "
-                + "with `starling token create`. Authentication stays enabled.", e);
+                + "with `starling token create`.", e);
         }
     }
 

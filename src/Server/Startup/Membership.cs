@@ -43,9 +43,10 @@ internal static class Membership
         if (!hasDashboard)
             silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoLoad>();
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, new SlowClock());
-        var ports = new ReservedPorts();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(_ => ports);
-        return silo.UseLocalhostClustering(ports.Reserve(), ports.Reserve())
+        NoListener.ReplaceListeners(silo.Services);
+
+        // The port only tells this silo's address from those of earlier processes.
+        return silo.UseLocalhostClustering(siloPort: 1 + (Environment.ProcessId % IPEndPoint.MaxPort), gatewayPort: 0)
             .Configure<DeploymentLoadPublisherOptions>(load => load.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));
     }
 

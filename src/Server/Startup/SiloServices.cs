@@ -23,6 +23,8 @@ internal static class SiloServices
     {
         ThreadPool.GetMinThreads(out var workers, out var ports);
         ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + SpareThreads), ports);
+        DataFolder.Prepare(folder, storesRecords: database is null);
+        var inputs = DataFolder.LocateScratch(folder, "inputs");
         var services = silo.Services;
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(new ExecutionOptions(UsesClientGrains: false));
@@ -42,16 +44,16 @@ internal static class SiloServices
         services.AddSingleton<ExperimentStore>();
         services.AddSingleton<FileChunks>();
         services.AddSingleton(provider => new PlugInCache(
-            catalogue ?? Catalogue.BuiltIn, Path.Combine(folder, "submitted-code"),
+            catalogue ?? Catalogue.BuiltIn, DataFolder.LocateScratch(folder, "submitted-code"),
             provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         services.AddSingleton(provider => new LoadedExperiments(
-            provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), Path.Combine(folder, "inputs"),
+            provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), inputs,
             catalogue ?? Catalogue.BuiltIn, provider.GetRequiredService<PlugInCache>(), provider.GetRequiredService<WriteGate>(),
             NameSilo(provider), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
             provider.GetRequiredService<ILogger<LoadedExperiments>>()));
         services.AddSingleton(provider => new DeviceTrainers(
             DeviceSetup.OfServer(devices, catalogue ?? Catalogue.BuiltIn), provider.GetRequiredService<TimeProvider>()));
-        services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));
+        services.AddSingleton(_ => new ReplyFiles(DataFolder.LocateScratch(folder, "spool")));
         services.AddSingleton<ClusterView>();
         services.AddSingleton<Suspects>();
         services.AddSingleton(provider => new ClusterHealth(provider.GetRequiredService<ILocalSiloDetails>().SiloAddress));
@@ -59,11 +61,11 @@ internal static class SiloServices
         services.AddSingleton<TransferHooks>();
         services.AddSingleton<Delivery>();
         services.AddSingleton<Holders>();
-        services.AddSingleton(_ => new RunFolders(Path.Combine(folder, "publishing")));
+        services.AddSingleton(_ => new RunFolders(DataFolder.LocateScratch(folder, "publishing")));
         silo.Configure<SiloMessagingOptions>(messages => messages.MaxMessageBodySize = Transfers.MostWithContent);
         services.AddSingleton<SiloResources>();
         services.AddSingleton<ExperimentsInUse>();
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DiskCleaner>(provider, Path.Combine(folder, "inputs")));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DiskCleaner>(provider, inputs));
         services.AddSingleton<SessionServices>();
         services.AddSingleton<SiteDirectory>();
         services.AddSingleton<FinalModelSender>();
@@ -86,7 +88,7 @@ internal static class SiloServices
     {
         if (provider.GetService<NpgsqlDataSource>() is { } source)
             return new PostgresRecordStore(source);
-        var reserve = new DiskReserve(Path.Combine(folder, "disk-reserve"));
-        return new FileRecordStore(Path.Combine(folder, "experiments"), reserve, provider.GetRequiredService<WriteGate>());
+        var reserve = new DiskReserve(DataFolder.LocateScratch(folder, "disk-reserve"));
+        return new FileRecordStore(DataFolder.LocateRecords(folder), reserve, provider.GetRequiredService<WriteGate>());
     }
 }

@@ -32,6 +32,8 @@ public sealed class StarlingServer : IAsyncDisposable
     /// <summary>The devices and their training threads, as a text for the operator.</summary>
     internal string Devices => Services.GetRequiredService<DeviceTrainers>().DescribeDevices();
 
+    internal OwnerToken Owner => Services.GetRequiredService<OwnerToken>();
+
     /// <summary>Starts a server and resumes its active experiments.</summary>
     /// <param name="options">The server's configuration.</param>
     /// <param name="cancellation">Cancels the startup.</param>
@@ -43,23 +45,21 @@ public sealed class StarlingServer : IAsyncDisposable
         if (options.Cluster is not null && options.Database is null)
             throw new InputException("--cluster: silos discover each other through a database; specify it with --database.");
         var identity = ServerIdentity.Load(options, TimeProvider.System.GetUtcNow());
-        ListenRules.CheckPlaces(options);
+        var missing = ListenRules.Check(options);
         await PrepareDatabase(options, cancellation);
         var tokens = options.Tokens(TimeProvider.System);
-        RejectLostTokens(options, tokens);
-        RequireTokensForCode(options, tokens);
-        var missing = ListenRules.Check(options, tokens);
         var taken = Lock(options.Data);
         WebApplication? app = null;
         try
         {
-            tokens.ProtectDirectory(options.Data);
             app = ServerParts.Build(options, identity, tokens);
             if (missing is not null)
                 app.Logger.Insecure(missing);
             if (identity.UnknownIssuer is { } issuer)
                 app.Logger.ChainIsCut(options.Certificate!.Path, issuer);
             await app.StartAsync(cancellation);
+            if (app.Services.GetRequiredService<OwnerToken>().Failure is { } failure && tokens.All().Count == 0)
+                app.Logger.OwnerTokenUnwritten(failure);
             return new(app, taken, options);
         }
         catch (Exception e)
@@ -84,30 +84,6 @@ public sealed class StarlingServer : IAsyncDisposable
         await Services.GetRequiredService<WriteGate>().Close();
         await _app.DisposeAsync();
         _lock.Dispose();
-    }
-
-    private static void RejectLostTokens(ServerOptions options, Tokens tokens)
-    {
-        if (!tokens.AreLost)
-            return;
-        var problem = options is { TokenFolder: null, Database: not null }
-            ? "the database has no tokens"
-            : $"{Path.Combine(options.TokenFolder ?? options.Data, "tokens.json")} is missing";
-        throw new InputException(
-            $"Authentication is enabled for {options.Data}, but {problem}. Restore the tokens, create new ones with `starling token "
-            + "create`, or turn authentication off with `starling token disable`. Give these commands the server's --data, --tokens "
-            + "and --database.");
-    }
-
-    // Without tokens, every user of the machine or the network could run code as the server.
-    private static void RequireTokensForCode(ServerOptions options, Tokens tokens)
-    {
-        if (options.Catalogue.CodeLoader is not null && tokens.AreNone)
-        {
-            throw new InputException(
-                "--accept-code: this option requires tokens, even on localhost or with --insecure; create one with `starling token create "
-                + "--role admin` and the server's --data or --database.");
-        }
     }
 
     // Stop a started silo before disposing it, or it would use disposed services.
@@ -154,11 +130,7 @@ public sealed class StarlingServer : IAsyncDisposable
 
         try
         {
-            var file = new FileStream(
-                Path.Combine(directory, "server.lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
-            file.SetLength(0);
-            file.Write(Encoding.ASCII.GetBytes($"{Environment.ProcessId}"));
-            return file;
+            return new(Path.Combine(directory, "server.lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

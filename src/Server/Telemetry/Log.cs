@@ -54,6 +54,10 @@ internal static partial class Log
         + "upgrade any")]
     public static partial void OtherBuildsAwaited(this ILogger log, string silos, string build);
 
+    [LoggerMessage(78, LogLevel.Warning,
+        "Your commands cannot sign in, because the owner's token cannot be written: {Reason} Create a token with `starling token create`")]
+    public static partial void OwnerTokenUnwritten(this ILogger log, string reason);
+
     [LoggerMessage(17, LogLevel.Information, "This silo has joined the cluster")]
     public static partial void Joined(this ILogger log);
 

@@ -12,12 +12,13 @@ public sealed class StudySupplementTests : IDisposable
     [Fact]
     public async Task ARepetition_HasTheSameTable_AlsoAfterAddedSeeds()
     {
-        WriteTable(rows: 60);
+        var table = WriteTable(rows: 60);
         string[] files = [WriteArm("fedavg", "rows.csv"), WriteArm("scaffold", "rows.csv")];
         await Captured.RunAsync(["run", .. files, "--seeds", "2", "--out", _folder["study"]]);
         await Captured.RunAsync(["run", .. files, "--seeds", "3", "--out", _folder["study"]]);
         await UnzipAsync();
 
+        File.Copy(table, _folder["review/code/external/1/rows.csv"]);
         var copies = files.Select(file => _folder[$"review/code/external/1/{Path.GetFileName(file)}"]);
         await Captured.RunAsync(["run", .. copies, "--seeds", "3", "--out", _folder["review/repeated"]]);
 

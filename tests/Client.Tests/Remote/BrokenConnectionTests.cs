@@ -25,7 +25,7 @@ public sealed class BrokenConnectionTests(ServedFolder served) : IClassFixture<S
     public async Task AConnectionThatFallsSilent_IsMadeAgain_AndNoRoundIsMissing()
     {
         using var relay = new Relay(new(served.Url));
-        using var server = new ServerConnection(relay.Address, null, _patience);
+        using var server = new ServerConnection(relay.Address, AsOwner.FindToken(new(served.Url)), _patience);
         var (_, id, _) = await served.RunAsync("submit", served.Write("silent.yaml", Long));
         using var errors = new CapturedText();
         using var display = new Recorded(whenRound: 20, relay.FallSilent);
@@ -42,7 +42,7 @@ public sealed class BrokenConnectionTests(ServedFolder served) : IClassFixture<S
     public async Task ADownloadOverAConnectionThatIsSilent_BeginsAgain()
     {
         using var relay = new Relay(new(served.Url));
-        using var server = new ServerConnection(relay.Address, null, _patience);
+        using var server = new ServerConnection(relay.Address, AsOwner.FindToken(new(served.Url)), _patience);
         var (_, id, _) = await served.RunAsync("submit", served.Write("short.yaml", Long.Replace("2000", "2").Replace("long", "short")));
         await served.RunAsync("watch", id.Trim());
         var experiment = await server.Get(id.Trim(), CancellationToken.None);
@@ -66,7 +66,7 @@ public sealed class BrokenConnectionTests(ServedFolder served) : IClassFixture<S
         for (var attempt = 0; attempt < 20; attempt++)
         {
             using var relay = new Relay(new(served.Url)) { MaxUploadBytes = 100_000 };
-            using var server = new ServerConnection(relay.Address, null);
+            using var server = new ServerConnection(relay.Address, AsOwner.FindToken(new(served.Url)));
 
             var failure = await Assert.ThrowsAsync<ServerException>(() => server.Submit(file, CancellationToken.None));
 

@@ -79,10 +79,11 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
         using var text = new CapturedText();
         using var errors = TextWriter.Synchronized(text);
         var command = new RunCommand(new(TextWriter.Null, errors, IsInteractive: false), Catalogue.BuiltIn).Create();
+        var token = served.Write("owner-token", AsOwner.FindToken(new(served.Url))!);
         Task<int> study;
         using (var relay = new Relay(new(served.Url)))
         {
-            var parsed = command.Parse([file, "--seeds", "1", "--out", folder, "--server", $"{relay.Address}"]);
+            var parsed = command.Parse([file, "--seeds", "1", "--out", folder, "--server", $"{relay.Address}", "--token-file", token]);
             study = Task.Run(() => parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false }, stop.Token));
             await Wait.Until(() => FindRecords(folder).Any(), "the run is submitted");
         }

@@ -39,7 +39,7 @@ public sealed class MissingProgramTests : IAsyncLifetime
     {
         using var server = new ServerConnection(Server, token: null);
         var id = (await PauseAsync(server, count: 1))[0];
-        using var http = new HttpClient { BaseAddress = _served.HttpUrl };
+        using var http = new HttpClient(new AsOwner()) { BaseAddress = _served.HttpUrl };
         var commits = Directory.GetFiles(_served.Data, "000000002.*", SearchOption.AllDirectories);
         File.WriteAllBytes(Assert.Single(commits, path => path.Contains("commit", StringComparison.OrdinalIgnoreCase)), []);
 

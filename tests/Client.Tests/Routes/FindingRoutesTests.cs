@@ -79,7 +79,7 @@ public sealed class FindingRoutesTests : TableWorkspace, IClassFixture<ServedFol
         var summary = (await Succeed("watch", Path.GetFileName(run), "--server", _served.Url)).Split("round 1/1")[1];
         AssertShownOnce(summary, Leak, Units, Absence, "client 3");
         Assert.DoesNotContain("never participated", summary);
-        using var http = new HttpClient { BaseAddress = _served.HttpUrl };
+        using var http = new HttpClient(new AsOwner()) { BaseAddress = _served.HttpUrl };
         var details = JsonNode.Parse(await http.GetStringAsync($"v1/experiments/{Path.GetFileName(run)}/details"))!;
         AssertShownOnce(string.Join(' ', details["findings"]!.AsArray().Select(one => (string)one!["text"]!)), Leak, Units, Absence);
     }

@@ -44,7 +44,6 @@ public sealed class CommandsInTerminalTests : IDisposable
         new("token create --role admin --expires 30 --name the-team-with-a-long-name", @"\A\S+\z"),
         new("token list", "the-team-with-a-long-name"),
         new("token revoke $(\"$starling\" token list | awk '/admin/ { print $1 }')", "revoked"),
-        new("token disable", "deleted"),
         new("bench", "^error: ", ExitCode.BadInput),
         new("doctor", " 0 failed"),
     ];

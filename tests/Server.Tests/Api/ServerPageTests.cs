@@ -20,7 +20,7 @@ public sealed class ServerPageTests : IDisposable
     {
         var token = new Tokens(_folder.Path, TimeProvider.System).Create(Role.Admin, null, null);
         await using var server = await RunningServer.Start(_folder.Path);
-        await using var browser = await Browser.OpenAsync(server.Server.HttpUrl);
+        await using var browser = await Browser.OpenAsStrangerAsync(server.Server.HttpUrl);
 
         // Without a token there is nothing to see.
         await browser.WaitAsync("!document.getElementById('sign-in').hidden && /token/.test(document.getElementById('status').innerText)");
@@ -72,6 +72,7 @@ public sealed class ServerPageTests : IDisposable
         await server.DisposeAsync();
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling is not responding')");
         await using var next = await RunningServer.Start(options with { HttpUrl = url });
+        await browser.GoAsync(new(next.Server.Owner.SignIn(url)));
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('1 run,')");
         await browser.EvaluateAsync("document.querySelector('#runs .actions button').click()");
 

@@ -44,7 +44,7 @@ public sealed class SiteResultFilterTests(SiteFixture sites) : IClassFixture<Sit
     private async Task<string[]> ListSeries(string token, string format = "text/plain")
     {
         using var handler = new HttpClientHandler { AutomaticDecompression = DecompressionMethods.GZip };
-        using var http = new HttpClient(handler) { BaseAddress = sites.Running.Server.HttpUrl };
+        using var http = new HttpClient(new AsOwner(handler)) { BaseAddress = sites.Running.Server.HttpUrl };
         http.DefaultRequestHeaders.Authorization = new("Bearer", token);
         http.DefaultRequestHeaders.Accept.ParseAdd(format);
         var lines = (await http.GetStringAsync("/metrics")).Split('\n');

@@ -41,7 +41,7 @@ public sealed class StoredRunsTests(ServerFixture server) : IClassFixture<Server
         Assert.Equal(first, await CreateJoiner().Run(CancellationToken.None));
         Assert.Equal(2, (await server.Running.Watch(id)).Count(item => item.Round is not null));
         Assert.Equal(content, await _http.GetByteArrayAsync($"/v1/experiments/{id}/files/inputs/data.npz"));
-        Assert.False(Directory.Exists(Path.Combine(server.Folder, "inputs", id)));
+        Assert.False(Directory.Exists(Path.Combine(server.Folder, ".starling", "inputs", id)));
 
         Joiner CreateJoiner() => new(new(server.Running.Server.GrpcUrl, id, 2, ExternalDigits.Read(samples), _folder["state"]));
     }

@@ -17,7 +17,8 @@ public sealed class SubmissionsTests : IDisposable
         var rows = new Order(new FileRecordStore(_folder.Path));
         await using var silo = await TestSilo.Start(_folder.Path, builder => builder.Services.AddSingleton<IRecordStore>(rows));
         using var submissions = new Submissions(
-            silo.Resources, RunningServer.Options(_folder.Path), silo.Grains, TimeProvider.System, NullLogger<Submissions>.Instance);
+            silo.Resources, RunningServer.Options(_folder.Path), new(_folder.Path, TimeProvider.System), silo.Grains, TimeProvider.System,
+            NullLogger<Submissions>.Instance);
         var yaml = Digits.Of("fedavg");
         using var files = submissions.Begin(yaml, []);
 
@@ -32,7 +33,8 @@ public sealed class SubmissionsTests : IDisposable
     {
         await using var silo = await TestSilo.Start(_folder.Path);
         using var submissions = new Submissions(
-            silo.Resources, RunningServer.Options(_folder.Path), silo.Grains, TimeProvider.System, NullLogger<Submissions>.Instance);
+            silo.Resources, RunningServer.Options(_folder.Path), new(_folder.Path, TimeProvider.System), silo.Grains, TimeProvider.System,
+            NullLogger<Submissions>.Instance);
         using var files = submissions.Begin(Digits.Of("fedavg").Replace("[16]", "[25000, 25000]", StringComparison.Ordinal), []);
 
         var refused = await Assert.ThrowsAsync<InputException>(() => submissions.Complete(files, CancellationToken.None));

@@ -21,14 +21,6 @@ public sealed class SubmittedCodeTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
-    public async Task AcceptingCode_RequiresTokens()
-    {
-        var error = await Assert.ThrowsAsync<InputException>(() => RunningServer.Start(Accepting with { IsInsecure = true }));
-
-        Assert.Contains("--accept-code: this option requires tokens", error.Message, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData(Role.Admin, null)]
     [InlineData(Role.Client, "1a2b3c4d")]

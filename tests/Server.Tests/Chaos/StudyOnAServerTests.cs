@@ -55,7 +55,7 @@ public sealed class StudyOnAServerTests : IDisposable
 
     private static async Task AnswersAsync(Uri server)
     {
-        using var http = new HttpClient { BaseAddress = server };
+        using var http = new HttpClient(new AsOwner()) { BaseAddress = server };
         await Wait.Until(() => Record.ExceptionAsync(() => http.GetAsync("/")), failure => failure is null, "the server answers");
     }
 

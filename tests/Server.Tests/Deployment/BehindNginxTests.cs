@@ -41,24 +41,27 @@ public sealed class BehindNginxTests : IDisposable
             .Replace("127.0.0.1:5080", server.Server.GrpcUrl.Authority, StringComparison.Ordinal)
             .Replace("127.0.0.1:5081", server.Server.HttpUrl.Authority, StringComparison.Ordinal));
         var address = $"https://{nginx.Address.Authority}";
-        using var processes = new StarlingProcesses { Environment = { ["SSL_CERT_FILE"] = authority.Path } };
+        var token = AsOwner.FindToken(server.Server.GrpcUrl)!;
+        using var processes = new StarlingProcesses { Environment = { ["SSL_CERT_FILE"] = authority.Path, ["STARLING_TOKEN"] = token } };
         _folder.Write("data.csv", "x,label\n" + string.Concat(Enumerable.Range(0, 200_000).Select(i => $"{i % 1000 / 1000.0:0.000},{i % 2}\n")));
 
         var (submit, output) = processes.Start("submit", _folder.Write("many.yaml", Experiment), "--watch", "--server", address);
         await Wait.Until(() => $"{output}".Contains("waiting: ", StringComparison.Ordinal), "the experiment waits");
-        using var channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions { HttpHandler = Trusting(), DisposeHttpClient = true });
+        using var channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions { HttpHandler = SignIn(), DisposeHttpClient = true });
         List<FakeClient> clients = [];
         for (var client = 1; client <= Clients; client++)
             clients.Add(await FakeClient.Join(null!, client, channel: channel));
         var ends = await Task.WhenAll(clients.Select(client => client.TakePart()));
         clients.ForEach(client => client.Dispose());
         await submit.WaitForExitAsync();
-        using var http = new HttpClient(Trusting()) { DefaultRequestVersion = HttpVersion.Version20, BaseAddress = new(address) };
+        using var http = new HttpClient(SignIn()) { DefaultRequestVersion = HttpVersion.Version20, BaseAddress = new(address) };
 
         Assert.All(ends, end => Assert.Equal("complete", end.State));
         Assert.True(submit.ExitCode == 0, $"{output}");
         Assert.Contains("page.js", await http.GetStringAsync("/"));
         Assert.Contains("\"total\":1,", await http.GetStringAsync("/v1/experiments/newest"));
+
+        AsOwner SignIn() => new(Trusting()) { Server = server.Server.GrpcUrl };
     }
 
     private static string Documented() =>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -6,6 +7,8 @@ namespace Starling.Server.Tests.External;
 /// <summary>A server with the service for external clients, on a real socket and a directory of its own.</summary>
 internal sealed class FederationHost : IAsyncDisposable
 {
+    private static readonly ConcurrentDictionary<int, Tokens> _running = [];
+
     private readonly StarlingServer _server;
 
     private FederationHost(StarlingServer server) => _server = server;
@@ -21,8 +24,9 @@ internal sealed class FederationHost : IAsyncDisposable
     public ExperimentStore Store => Resources.Store;
 
     /// <summary>Starts a server; after a restart on the same port clients find it again.</summary>
-    public static async Task<FederationHost> Start(string folder, int port = 0, Catalogue? catalogue = null, CommitHold? hold = null) =>
-        new(await StarlingServer.StartAsync(RunningServer.Options(folder) with
+    public static async Task<FederationHost> Start(string folder, int port = 0, Catalogue? catalogue = null, CommitHold? hold = null)
+    {
+        var server = await StarlingServer.StartAsync(RunningServer.Options(folder) with
         {
             Catalogue = catalogue ?? Catalogue.BuiltIn,
             GrpcUrl = new($"http://127.0.0.1:{port}"),
@@ -31,7 +35,17 @@ internal sealed class FederationHost : IAsyncDisposable
                 new ServerClock().AddToServices(services);
                 hold?.AddToServices(services);
             },
-        }));
+        });
+        _running[server.GrpcUrl.Port] = server.Services.GetRequiredService<Tokens>();
+        return new(server);
+    }
+
+    /// <summary>Returns a token for a client that cannot read the owner's. That of a host stays valid after a restart.</summary>
+    public static string? FindToken(Uri server)
+    {
+        lock (_running)
+            return _running.TryGetValue(server.Port, out var tokens) ? tokens.Create(Role.Admin, null, null) : AsOwner.FindToken(server);
+    }
 
     /// <summary>Stores an experiment; the supervisor finds it.</summary>
     public string Submit(string yaml)
@@ -60,7 +74,11 @@ internal sealed class FederationHost : IAsyncDisposable
     public T Service<T>()
         where T : notnull => _server.Services.GetRequiredService<T>();
 
-    public GrpcChannel Channel() => GrpcChannel.ForAddress(Address);
+    public GrpcChannel Channel() => ServerChannel.Open(Address);
 
-    public ValueTask DisposeAsync() => _server.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _running.TryRemove(Address.Port, out _);
+        return _server.DisposeAsync();
+    }
 }

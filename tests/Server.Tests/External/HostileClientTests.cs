@@ -171,7 +171,7 @@ public sealed class HostileClientTests : IAsyncLifetime
         Submit();
         var token = new Tokens(_folder.Path, TimeProvider.System).Create(Role.Client, 0, null);
         using var another = new FakeClient(_host, token);
-        using var nobody = new FakeClient(_host);
+        using var nobody = new FakeClient(_host, token: "");
         using var own = new FakeClient(_host, token);
 
         await another.Send(new() { Hello = new() { Protocol = 1, Client = 1 } });

@@ -17,6 +17,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
     [
         .. AlgorithmCatalogue.All.Where(entry => entry is { NeedsSingleUploads: false, IsAsynchronous: false, NeedsLevels: false })
             .Where(entry => !entry.RulesOut(Trait.CommonModel) && entry.ExchangeOf is null)
+            .Where(entry => !entry.HidesClients) // Its noise is secret; see SecretNoiseTests.
             .Select(entry => entry.Name),
     ];
 

@@ -28,7 +28,7 @@ public sealed class ManyClientsTests : IDisposable
             algorithm: { name: fedavg }
             """);
         using var handler = new SocketsHttpHandler { EnableMultipleHttp2Connections = false };
-        using var channel = GrpcChannel.ForAddress(host.Address, new GrpcChannelOptions { HttpHandler = handler });
+        using var channel = GrpcChannel.ForAddress(host.Address, new GrpcChannelOptions { HttpHandler = new AsOwner(handler) });
 
         var clients = new List<FakeClient>();
         foreach (var client in Enumerable.Range(0, Clients))

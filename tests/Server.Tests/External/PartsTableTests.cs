@@ -127,7 +127,11 @@ public sealed class PartsTableTests : IDisposable
             Task.Run(() => new Joiner(new(host.Address, id, client, ExternalDigits.Read(path), _folder["states"])).Run(CancellationToken.None))));
         var status = await host.End(id);
 
-        Assert.Equal((id, ExperimentPhase.Complete, hashes[^1]), (id, status.Phase, status.FinalHash));
+        // The noise for real sites is secret, so it must differ from that of the simulation.
+        var isSecret = files.Length > 0 && yaml.Contains("dp_fedavg");
+        Assert.Equal((id, ExperimentPhase.Complete, !isSecret), (id, status.Phase, status.FinalHash == hashes[^1]));
+        if (isSecret)
+            return true;
         Assert.Equal(hashes[..^1], Enumerable.Range(1, hashes.Length - 1).Select(round => host.Store.Commit(id, round)!.Record.StateHash));
         return true;
     }

@@ -183,7 +183,11 @@ public sealed class PythonTableTests : IDisposable
                 .Run(CancellationToken.None))));
         var status = await host.End(id);
 
-        Assert.Equal((yaml, ExperimentPhase.Complete, hashes[^1]), (yaml, status.Phase, status.FinalHash));
+        // The noise for real sites is secret, so it must differ from that of the simulation.
+        var isSecret = external.Length > 0 && yaml.Contains("dp_fedavg");
+        Assert.Equal((yaml, ExperimentPhase.Complete, !isSecret), (yaml, status.Phase, status.FinalHash == hashes[^1]));
+        if (isSecret)
+            return true;
         Assert.Equal(hashes[..^1], Enumerable.Range(1, hashes.Length - 1).Select(round => host.Store.Commit(id, round)!.Record.StateHash));
         return true;
     }

@@ -124,7 +124,7 @@ public sealed class ResumeTests : IDisposable
 
     private long ReceivedBytes()
     {
-        var folder = Path.Combine(_folder.Path, "spool");
+        var folder = Path.Combine(_folder.Path, ".starling", "spool");
         return Directory.Exists(folder)
             ? Directory.EnumerateFiles(folder, "*.part", SearchOption.AllDirectories).Sum(path => new FileInfo(path).Length - HeadBytes)
             : 0;

@@ -51,7 +51,7 @@ public sealed class SiteReportTests : IDisposable
         await Evaluate(returned, "a\nb");
         Assert.Equal(ExperimentPhase.Complete, (await restarted.End(id)).Phase);
 
-        using var http = new HttpClient { BaseAddress = restarted.HttpAddress };
+        using var http = new HttpClient(new AsOwner()) { BaseAddress = restarted.HttpAddress };
         var lines = (await http.GetStringAsync($"/v1/experiments/{id}/files/clients.csv")).Split('\n');
         Assert.Contains(("test_recall", "0.25"), lines[0].Split(',').Zip(lines[1].Split(',')));
     }

@@ -98,7 +98,7 @@ public sealed class SiteStatisticsTests(SiteFixture sites) : SiteProject(sites)
     public async Task InvalidStatisticsAndCounts_ExcludeOnlyThatSite()
     {
         var id = await Submit(3, $"{FedAvg}\n{Metrics}", Fitted);
-        using var channel = GrpcChannel.ForAddress(Sites.Running.Server.GrpcUrl);
+        using var channel = ServerChannel.Open(Sites.Running.Server.GrpcUrl);
         var hello = new Hello { Protocol = 1, Experiment = id, Client = 2, SendsStatistics = true, SendsCounts = true };
         var ready = new Ready { Samples = 20, Evaluates = true, LaterKeys = { "data.normalise" }, Statistics = new() { Counts = { 20 } } };
         var others = Sites.JoinAll(id, 2);
@@ -140,7 +140,7 @@ public sealed class SiteStatisticsTests(SiteFixture sites) : SiteProject(sites)
     public async Task AnEarlierClient_IsRejectedWithTheKey(string key, string data, string more, string model)
     {
         var id = await Submit(2, $"{FedAvg}\n{more}", data, model);
-        using var channel = GrpcChannel.ForAddress(Sites.Running.Server.GrpcUrl);
+        using var channel = ServerChannel.Open(Sites.Running.Server.GrpcUrl);
         using var client = new FakeClient(null!, channel: channel);
         await client.Send(new() { Hello = new() { Protocol = 1, Experiment = id } });
 

@@ -16,7 +16,7 @@ public sealed class AccessAttackTests(Fortress fortress) : IClassFixture<Fortres
 
         await fortress.IsRejected("hello", "client 4", () => Ends(third, id, 4, StatusCode.PermissionDenied));
         await fortress.IsRejected("unauthenticated", "expired", () => Ends(expired, id, 4, StatusCode.Unauthenticated));
-        await fortress.IsRejected("unauthenticated", "token", () => Ends(null, id, 4, StatusCode.Unauthenticated));
+        await fortress.IsRejected("unauthenticated", "token", () => Ends("", id, 4, StatusCode.Unauthenticated));
         await fortress.IsRejected("unauthenticated", "token", () => Ends(third + "x", id, 3, StatusCode.Unauthenticated));
         await fortress.IsRejected("forbidden", "List", () => Refused(fortress.Running.Experiments.ListAsync(new(), RunningServer.Call(third)).ResponseAsync));
     }

@@ -9,7 +9,7 @@ namespace Starling.Server.Tests.Hostile;
 internal sealed class RawCalls(Uri server) : IDisposable
 {
     private const int HeaderBytes = 5;
-    private readonly HttpClient _http = new() { BaseAddress = server, Timeout = TimeSpan.FromMinutes(1) };
+    private readonly HttpClient _http = new(new AsOwner()) { BaseAddress = server, Timeout = TimeSpan.FromMinutes(1) };
 
     /// <summary>A message with its header.</summary>
     public static byte[] Frame(IMessage message) => Frame(message.ToByteArray());

@@ -17,7 +17,7 @@ internal sealed class Seat : IDisposable
 
     public Seat(Uri server, string? token = null)
     {
-        _channel = GrpcChannel.ForAddress(server);
+        _channel = ServerChannel.Open(server);
         _call = new Protos.V1.Federation.FederationClient(_channel).Join(token is null ? [] : new Metadata { { "authorization", $"Bearer {token}" } });
     }
 

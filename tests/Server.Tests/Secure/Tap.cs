@@ -49,7 +49,7 @@ internal sealed class Tap : Federation.FederationBase, IAsyncDisposable
     public override async Task Join(
         IAsyncStreamReader<ClientMessage> requestStream, IServerStreamWriter<ServerMessage> responseStream, ServerCallContext context)
     {
-        using var channel = GrpcChannel.ForAddress(_server, new() { HttpHandler = new SocketsHttpHandler { UseProxy = false }, DisposeHttpClient = true });
+        using var channel = GrpcChannel.ForAddress(_server, new() { HttpHandler = new AsOwner(new SocketsHttpHandler { UseProxy = false }), DisposeHttpClient = true });
         using var call = new Federation.FederationClient(channel).Join(cancellationToken: context.CancellationToken);
         var (client, order) = (0, new Order());
         _ = Task.Run(async () =>

@@ -24,7 +24,7 @@ public sealed class TokenNameTests : IDisposable
     public void AnInvalidName_CreatesNoToken(string part, int count)
     {
         Assert.Throws<InputException>(() => Tokens.Create(Role.Admin, null, null, string.Concat(Enumerable.Repeat(part, count))));
-        Assert.True(Tokens.AreNone);
+        Assert.Empty(Tokens.All());
     }
 
     [Fact]

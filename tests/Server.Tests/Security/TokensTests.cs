@@ -73,11 +73,10 @@ public sealed class TokensTests : IDisposable
 
     [PostgresTheory]
     [MemberData(nameof(Kinds))]
-    public void ARevokedToken_IsUnknownWithinASecond_AndTheServerStaysClosed(string kind)
+    public void ARevokedToken_IsUnknownWithinASecond(string kind)
     {
         Use(kind);
         var server = Tokens;
-        Assert.True(server.AreNone);
         var token = Tokens.Create(Role.Admin, null, null);
         _clock.Advance(TimeSpan.FromSeconds(1));
         Assert.NotNull(server.Check(token).Caller);
@@ -86,7 +85,6 @@ public sealed class TokensTests : IDisposable
         _clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Null(server.Check(token).Caller);
-        Assert.False(server.AreNone);
         Assert.Throws<InputException>(() => Tokens.Revoke(token.Split('.')[0]));
     }
 

@@ -25,13 +25,13 @@ public sealed class DiskCleanerTests : IDisposable
             Assert.Contains(Table.Client, silo.Store.Records.Tables(id));
         }
 
-        Directory.CreateDirectory(_folder["incoming/fetch-1"]);
-        Directory.CreateDirectory(_folder["inputs/my-data"]);
+        Directory.CreateDirectory(_folder[".starling/incoming/fetch-1"]);
+        Directory.CreateDirectory(_folder[".starling/inputs/deleted"]);
         await using var server = await RunningServer.Start(_folder.Path);
 
         await Wait.Until(() => !Directory.Exists(_folder[$"experiments/{id}/client"]), "the client states are removed");
-        Assert.Equal(["my-data"], Directory.GetDirectories(_folder["inputs"]).Select(Path.GetFileName));
-        Assert.Empty(Directory.GetDirectories(_folder["incoming"]));
+        await Wait.Until(() => Directory.GetDirectories(_folder[".starling/inputs"]).Length == 0, "the copies of inputs are removed");
+        Assert.Empty(Directory.GetDirectories(_folder[".starling/incoming"]));
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class DiskCleanerTests : IDisposable
         using var log = new Hostile.RejectionLog();
         using var logs = new LoggerFactory([log]);
         var resources = silo.Resources with { Store = new(new CancelledDeletions(silo.Store.Records)) };
-        using var cleaner = new DiskCleaner(resources, _folder["inputs"], logs.CreateLogger<DiskCleaner>());
+        using var cleaner = new DiskCleaner(resources, _folder[".starling/inputs"], logs.CreateLogger<DiskCleaner>());
 
         await Wait.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep ends");
         await silo.Resources.WriteGate.Close();
@@ -62,7 +62,7 @@ public sealed class DiskCleanerTests : IDisposable
         using var log = new Hostile.RejectionLog();
         using var logs = new LoggerFactory([log]);
         var resources = silo.Resources with { Store = new(new FailingFlush(silo.Store.Records, deletes)) };
-        using var cleaner = new DiskCleaner(resources, _folder["inputs"], logs.CreateLogger<DiskCleaner>());
+        using var cleaner = new DiskCleaner(resources, _folder[".starling/inputs"], logs.CreateLogger<DiskCleaner>());
 
         await Wait.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep ends");
 
@@ -96,7 +96,7 @@ public sealed class DiskCleanerTests : IDisposable
         DeletedRecords.MarkDeleted(records, "deleted");
         records.Write(new("intact", Table.Deletion), []);
         var time = new FakeTimeProvider();
-        using var cleaner = new DiskCleaner(silo.Resources with { Time = time }, _folder["inputs"], NullLogger<DiskCleaner>.Instance);
+        using var cleaner = new DiskCleaner(silo.Resources with { Time = time }, _folder[".starling/inputs"], NullLogger<DiskCleaner>.Instance);
 
         await Wait.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep succeeds");
         Assert.Equal([Table.Deletion], records.Tables("deleted"));

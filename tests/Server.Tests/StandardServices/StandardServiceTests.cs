@@ -36,7 +36,7 @@ public sealed class StandardServiceTests : IDisposable
     {
         await using var server = await RunningServer.Start(_folder.Path);
 
-        Assert.Equal($"{Healthy}\nservices: UNIMPLEMENTED\nfile: UNIMPLEMENTED\n", await Ask(server));
+        Assert.Equal($"{Healthy}\nservices: UNIMPLEMENTED\nfile: UNIMPLEMENTED\n", await Ask(server, AsOwner.FindToken(server.Server.GrpcUrl)!));
     }
 
     private static async Task<string> Ask(RunningServer server, params string[] token)

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Starling.Protos.V1;
 using Proto = Starling.Protos.V1;
@@ -13,11 +14,12 @@ internal sealed class RunningServer : IAsyncDisposable
 {
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
     private readonly GrpcChannel _channel;
+    private bool _hasHadTokens;
 
     private RunningServer(StarlingServer server, HttpMessageHandler? trust)
     {
         Server = server;
-        _channel = GrpcChannel.ForAddress(server.GrpcUrl, new GrpcChannelOptions { HttpHandler = trust });
+        _channel = GrpcChannel.ForAddress(server.GrpcUrl, new GrpcChannelOptions { HttpHandler = SignIn(trust) });
         Experiments = new(_channel);
     }
 
@@ -47,7 +49,7 @@ internal sealed class RunningServer : IAsyncDisposable
     public static CallOptions Call(string? token = null) => new(
         token is null ? [] : new Metadata { { "authorization", $"Bearer {token}" } }, DateTime.UtcNow + _limit);
 
-    public HttpClient Http() => new() { BaseAddress = Server.HttpUrl, Timeout = _limit };
+    public HttpClient Http() => new(SignIn(null)) { BaseAddress = Server.HttpUrl, Timeout = _limit };
 
     /// <summary>Submits an experiment with its attachments, as an honest client does.</summary>
     public Task<Proto.Experiment> Submit(string yaml, params (string Name, byte[] Content)[] files)
@@ -106,4 +108,8 @@ internal sealed class RunningServer : IAsyncDisposable
         _channel.Dispose();
         await Server.DisposeAsync();
     }
+
+    // A test that creates tokens chooses its callers itself.
+    private AsOwner SignIn(HttpMessageHandler? next) =>
+        new(next) { IsWanted = () => !(_hasHadTokens |= Server.Services.GetRequiredService<Tokens>().All().Count > 0) };
 }

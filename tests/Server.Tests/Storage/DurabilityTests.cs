@@ -63,6 +63,6 @@ public sealed class DurabilityTests
 
         await server.Experiments.DeleteAsync(new() { Id = id });
         Assert.Empty((await server.Experiments.ListAsync(new())).Experiments);
-        Assert.Equal(512 << 10, new FileInfo(Path.Combine(disk.Path, "disk-reserve")).Length);
+        Assert.Equal(512 << 10, new FileInfo(Path.Combine(disk.Path, ".starling", "disk-reserve")).Length);
     }
 }

@@ -103,7 +103,7 @@ public abstract class StoredSiteServer(string version) : IDisposable
             StateFolder = Folder["site"],
             DataFile = $"{Stored}/experiments/site-train.csv",
             TestDataFile = $"{Stored}/experiments/site-test.csv",
-            AllowFile = rules ?? $"{Stored}/experiments/allow.yaml",
+            AllowFile = rules ?? Folder.Write("allow.yaml", File.ReadAllText($"{Stored}/experiments/allow.yaml")),
             Report = lines.Add,
         });
 

@@ -77,7 +77,7 @@ public sealed class WriteGateTests : IDisposable
         }
 
         // Each deletion of a table refills this file, so a late one would create it again.
-        File.Delete(_folder["disk-reserve"]);
+        File.Delete(_folder[".starling/disk-reserve"]);
         var before = ListEntries();
         hold.Release();
         await hold.Passed.WaitAsync(_timeout);
@@ -103,7 +103,7 @@ public sealed class WriteGateTests : IDisposable
         hold.Release();
         await stopping.WaitAsync(_timeout);
 
-        Assert.Empty(Directory.GetFileSystemEntries(_folder["publishing"]));
+        Assert.Empty(Directory.GetFileSystemEntries(_folder[".starling/publishing"]));
         await using var next = await RunningServer.Start(_folder.Path);
         Assert.Equal(Digits.InProcess(yaml).FinalHash, (await next.End(id)).FinalHash);
     }

@@ -32,7 +32,7 @@ public sealed class CollectorTests : IDisposable
             "serve", "--data", _folder.Path, "--urls", $"http://127.0.0.1:0,http://127.0.0.1:{port}", "--device", "cpu").Output;
         await Wait.Until(() => $"{output}".Contains("HTTP: "), "the server is ready");
 
-        using var http = new HttpClient();
+        using var http = new HttpClient(new AsOwner());
         await http.GetAsync($"http://127.0.0.1:{port}/v1/experiments");
 
         await Wait.Until(() => got.ContainsKey("/v1/metrics") && got.ContainsKey("/v1/traces"), "metrics and traces have come");

@@ -26,7 +26,7 @@ public sealed class RunReportTests : IDisposable
 
     [Theory]
     [InlineData("fedavg", "<span>simulated time</span>", "<span>mean staleness of updates</span>", "devices={ kind: constant, per_sample: 1ms }", "schedule.kind=asynchronous")]
-    [InlineData("fedavg", "<span>epsilon, with delta 0.001</span>", "<span>uploaded</span>", "local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.001 }")]
+    [InlineData("fedavg", "<span>simulated epsilon, with delta 0.001</span>", "<span>uploaded</span>", "local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.001 }")]
     [InlineData("fedavg", "F1 macro", "<span>downloaded</span>", "evaluation.metrics=[f1]")]
     [InlineData("dfedavg", "<span>sent to neighbours</span>", "<title>to neighbours</title>")]
     public void WhatMattersInARun_IsSaidAtTheTop(string algorithm, string one, string other, params string[] sets)

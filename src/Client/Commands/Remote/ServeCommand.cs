@@ -16,7 +16,7 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<bool> _insecure = new("--insecure")
     {
-        Description = "Accept remote connections without TLS or tokens. Use this only on a private network that you control.",
+        Description = "Accept remote connections and other silos without TLS. Use this only on a private network that you control.",
     };
     private readonly Option<string?> _certificate = new("--cert")
     {
@@ -37,8 +37,8 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<bool> _acceptCode = new("--accept-code")
     {
-        Description = "Run the Python plug-ins that administrators submit with their experiments. There is no sandbox: the code has all "
-            + "rights of the server. Requires tokens. Set it on every server of a cluster.",
+        Description = "Run the Python plug-ins and TorchScript modules that administrators submit. There is no sandbox: the code has all "
+            + "rights of the server. Set it on every server of a cluster.",
     };
     private readonly ClusterOption _cluster = new();
     private readonly Option<bool> _reflection =
@@ -82,6 +82,10 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         await terminal.Out.WriteLineAsync($"HTTP: {Text(server.HttpUrl)}");
         terminal.Out.WritePath("data: ", options.Data);
         await terminal.Out.WriteLineAsync($"devices: {server.Devices}");
+        var address = new DashboardAddress(server.HttpUrl, server.Owner, terminal.IsInteractive);
+        if (terminal.IsInteractive)
+            terminal.Out.WriteValue("dashboard: ", address.Text);
+        address.WriteTokenFile(terminal.Out);
         await terminal.Out.FlushAsync(cancellation);
         if (display is not null && options.LogLevel == LogLevel.Information)
             await display.FollowAsync(server, cancellation);
@@ -134,13 +138,13 @@ internal sealed class ClusterOption
 {
     private readonly Option<string?> _cluster = new("--cluster")
     {
-        Description = "Join the cluster with this name. Its servers share one --database, and each has its own --data.",
+        Description = "Join the cluster with this name. Its servers share one --database, and each has its own --data. Requires "
+            + "--cert or --insecure.",
         HelpName = "NAME",
     };
     private readonly Option<string> _advertise = new("--advertise")
     {
-        Description = "Address at which the other servers of the cluster reach this one. A non-loopback address requires "
-            + "--cert or --insecure.",
+        Description = "Address at which the other servers of the cluster reach this one.",
         HelpName = "IP",
         DefaultValueFactory = _ => $"{IPAddress.Loopback}",
     };

@@ -1,3 +1,5 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace Starling.Client.Commands.Remote;
 
 /// <summary><c>starling token</c>: who may use a server.</summary>
@@ -48,13 +50,6 @@ internal sealed class TokenCommand(Terminal terminal)
             {
                 _id, _storage.All,
             }.Does(RevokeAsync),
-            new ExampleCommand(
-                "disable",
-                "Disable authentication and delete all tokens. After a restart, the server is open to everyone.",
-                "starling token disable --data starling-data")
-            {
-                _storage.All,
-            }.Does(DisableAuthenticationAsync),
         };
     }
 
@@ -62,7 +57,14 @@ internal sealed class TokenCommand(Terminal terminal)
     {
         var role = Enum.Parse<Role>(parsed.GetValue(_role)!, ignoreCase: true);
         var token = Tokens(parsed).Create(role, parsed.GetValue(_client), parsed.GetValue(_expires), parsed.GetValue(_name));
-        return terminal.Out.WriteLineAsync(token);
+
+        // The ID is no secret, and gives a file its length.
+        var secret = token.IndexOf('.', StringComparison.Ordinal);
+        terminal.Raw.Write(token[..secret]);
+        terminal.Raw.Flush();
+        if (terminal.IsOfProcess && !OperatingSystem.IsWindows())
+            ProtectOutput();
+        return terminal.Raw.WriteLineAsync(token[secret..]);
     }
 
     private Task ListAsync(ParseResult parsed, CancellationToken cancellation)
@@ -82,13 +84,19 @@ internal sealed class TokenCommand(Terminal terminal)
         return terminal.Out.WriteLineAsync("The token has been revoked.");
     }
 
-    private Task DisableAuthenticationAsync(ParseResult parsed, CancellationToken cancellation)
+    // Only a regular file has a length. The mode of a terminal or of /dev/null must stay.
+    private static void ProtectOutput()
     {
-        var tokens = Tokens(parsed);
-        if (tokens.AreNone)
-            return terminal.Out.WriteLineAsync($"Authentication is already disabled for {_storage.Read(parsed).Data}.");
-        tokens.DisableAuthentication();
-        return terminal.Out.WriteLineAsync("All tokens have been deleted. Restart the server to use it without a token.");
+        try
+        {
+            using var output = new SafeFileHandle(1, ownsHandle: false);
+            if (RandomAccess.GetLength(output) > 0)
+                PrivateFiles.Protect(output);
+        }
+        catch (Exception e) when (e is NotSupportedException or IOException or UnauthorizedAccessException)
+        {
+            // A pipe has no mode, and the file of another account is not ours to change.
+        }
     }
 
     private Tokens Tokens(ParseResult parsed) => _storage.Read(parsed).Tokens(TimeProvider.System);

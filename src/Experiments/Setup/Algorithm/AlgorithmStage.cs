@@ -12,7 +12,7 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
         WorkDraw.CheckClients(model.Experiment.Local.PartialWork, model.Clients);
         var data = initial.Data;
         var problem = DescribeProblem(model, initial, clients);
-        var experiment = PrivacyAccount.WithNoise(model.Experiment, problem.SamplingRate, data);
+        var experiment = PrivacyAccount.WithNoise(model.Experiment, problem, data);
         var local = experiment.Local.For(problem.Layout, experiment.Rounds).WithGroups(experiment, problem)
             .WithSampling(experiment, data.Train, Enumerable.Range(0, data.Partition.Clients), i => data.Partition.Samples(i).ToArray());
         var runtime = AlgorithmFactory.Create(experiment, problem, data, local with
@@ -41,7 +41,11 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
         var local = experiment.Local.For(problem.Layout, experiment.Rounds).WithGroups(experiment, problem)
             .WithSampling(experiment, samples, [client], _ => [.. Enumerable.Range(0, samples.Count)]);
         var perturbation = AdversarialSetup.OfTraining(experiment, model.Architecture, experiment.Data.Normalise);
-        var runtime = AlgorithmFactory.Create(experiment, problem, simulated: null, local with { Perturbation = perturbation });
+
+        // The server of a test bed has the samples anyway, and its runs repeat the simulation.
+        var noise = experiment.Federation.TestBed ? PrivacyNoise.Drawn : PrivacyNoise.Secret;
+        local = local with { Perturbation = perturbation, Noise = noise };
+        var runtime = AlgorithmFactory.Create(experiment, problem, simulated: null, local);
         return SecureSetup.RuntimeOf(experiment, runtime.With(runtime.Settings with { IsExternal = true }), simulated: null);
     }
 
@@ -53,6 +57,7 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
             Rounds = experiment.Rounds,
             Classes = initial.Data.Train.Classes,
             SamplingRate = clients.SamplingRate,
+            HasRealClients = experiment.Data.ExternalClients > 0,
             Graph = clients.Population.Graph,
             SubModels = SubModelSetup.Assign(experiment, model.Architecture, clients.Population),
             FurtherModels = ClusterSetup.FurtherModels(experiment, model.Architecture),

@@ -89,7 +89,6 @@ class Curves {
     this.lacking.textContent = list.length === 0
       ? this.list.length === 0 ? "No run is selected." : "The selected runs have not completed a round yet."
       : timeless.length === 0 ? "" : `No ${AXES[x].name} (${reason}): ${timeless.map(({ label }) => label).join(", ")}.`;
-    this.warnOfSeededNoise(list.some(run => hasExternalClients(run) && column(curves.get(run.id), "epsilon").some(value => value !== null)));
     this.place.hidden = this.legend.place.hidden = list.length === 0 || timeless.length === entries.length;
     if (this.place.hidden)
       return;
@@ -114,14 +113,6 @@ class Curves {
   addRemark(text) {
     this.lacking.hidden = false;
     this.lacking.textContent += `${this.lacking.textContent && " "}${text}`;
-  }
-
-  warnOfSeededNoise(isNeeded) {
-    this.noiseWarning ??= element("p", "Epsilon is simulated: the noise follows from the seed, so it protects nothing from the server or any client.");
-    if (isNeeded)
-      this.lacking.after(this.noiseWarning);
-    else
-      this.noiseWarning.remove();
   }
 
   renameTimeAxis(name) {

@@ -1,6 +1,20 @@
 // The address names the runs that are chosen, and behind them how they are shown: #ID,ID&x=bytes&seeds=single.
 "use strict";
 
+// The address that a command prints signs its owner in. The token then leaves the address, so that no copied link has it.
+function takeToken() {
+  const token = /^#token=([\w.-]+)$/.exec(location.hash)?.[1];
+  if (token) {
+    sessionStorage.setItem("token", token);
+    history.replaceState(null, "", "#");
+  }
+
+  return token;
+}
+
+takeToken();
+addEventListener("hashchange", () => takeToken() && keep());
+
 const [linked, ...linkedView] = location.hash.slice(1).split("&");
 const chosen = new Set(linked.split(",").filter(Boolean)); // ids of runs
 const view = Object.fromEntries(new URLSearchParams(linkedView.join("&")));

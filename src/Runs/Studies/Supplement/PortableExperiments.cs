@@ -21,6 +21,7 @@ internal sealed partial class PortableExperiments
         // A C# plug-in receives its options as they are.
         _optionPrefix = experiments.First().Catalogue.Program is { Workers: null } ? "" : ProjectPath.Prefix;
         _named = [.. experiments.SelectMany(ExperimentFiles.Of)];
+        Modules = [.. experiments.Select(StoredCode.FindModule).OfType<string>().Distinct().Select(layout.Locate)];
         foreach (var path in _named.Select(file => file.Path))
             AddInput(layout.Locate(path), path);
         Origin[] origins = [.. invocation.Files.Select(AddFile)];
@@ -37,6 +38,9 @@ internal sealed partial class PortableExperiments
 
     /// <summary>The files and directories that Starling's own keys name, by their paths in the supplement.</summary>
     public Dictionary<string, NeededFile> Inputs { get; } = [];
+
+    /// <summary>The paths of the TorchScript modules in the supplement.</summary>
+    public IReadOnlyList<string> Modules { get; }
 
     /// <summary>The full paths that options of the plug-in name.</summary>
     public HashSet<string> OptionPaths { get; } = [];

@@ -15,8 +15,8 @@ internal sealed class ProjectCode
         _program = program;
         _layout = layout;
         _home = FindHome(program);
-        var isNotebook = program.Code is { } code && NotebookFile.ComputeHash(code) is not null;
-        _target = (isNotebook ? null : layout.FindInProject(_home)) ?? ".";
+        IsNotebook = program.Code is { } code && NotebookFile.ComputeHash(code) is not null;
+        _target = (IsNotebook ? null : layout.FindInProject(_home)) ?? ".";
 
         // A plug-in with relative imports is recorded twice, and works only within its package.
         var packaged = program.Imports.FirstOrDefault(name => name == ProjectLayout.FindBelow(_home, program.Path));
@@ -26,12 +26,16 @@ internal sealed class ProjectCode
     /// <summary>The plug-in's path in the supplement.</summary>
     public string PlugIn { get; }
 
+    /// <summary>Whether the plug-in holds the definitions of a notebook. It is left out, because these include its globals.</summary>
+    public bool IsNotebook { get; }
+
     /// <summary>Lists the modules under their paths in the supplement. Kept runs know those that only training imports.</summary>
     public IEnumerable<PlugInFile> ListModules(IEnumerable<Manifest> runs)
     {
         if (_program.Code is not { } code)
             yield break;
-        yield return new(PlugIn, code.Files[0].Content);
+        if (!IsNotebook)
+            yield return new(PlugIn, code.Files[0].Content);
         if (_program.Imported is not { } imported)
             yield break;
         var modules = imported.CreateRecord(_program).Concat(runs.SelectMany(run => run.Inputs?.Modules?.ToArray() ?? []));

@@ -83,6 +83,7 @@ internal sealed class StudySupplement
         return
         [
             .. _experiments?.Inputs.Values.Where(input => !packed.ContainsKey(input.Sha256!)) ?? [],
+            .. code is { IsNotebook: true } ? [new NeededFile(code.PlugIn, Sha256: null)] : (NeededFile[])[],
             .. code?.ListOpened(runs, options) ?? [],
             .. from path in options
                where Path.Exists(path)

@@ -46,7 +46,7 @@ internal static class SupplementReadme
 
     private static IEnumerable<string> DescribeFiles(IReadOnlyList<NeededFile> files)
     {
-        yield return files.Count == 0 ? "None." : "The study read these files, which the archive does not contain:\n";
+        yield return files.Count == 0 ? "None." : "The archive leaves out these files. Ask the author for them:\n";
         foreach (var file in files)
         {
             yield return $"  {StudySupplement.CodeFolder}/{Escapes.OneLine(file.Path)}{(file.IsDirectory ? "/" : "")}";
@@ -76,12 +76,14 @@ internal static class SupplementReadme
         string[] arguments = [.. experiments.Files.Keys.Select(GuardPath), "--seeds", $"{study.Seeds.Count}", .. experiments.Options];
         return
         [
-            plugIn is null ? "Run the commands in this directory:" : "The commands execute the code in this directory, so review it first:",
+            plugIn is null && experiments.Modules.Count == 0
+                ? "Run the commands in this directory:"
+                : "The commands execute the code in this directory, so review it first:",
             "", $"  cd {StudySupplement.CodeFolder}", "",
             "Repeat the reported runs, and compare every round and the tables with the",
             "archive. Add --runs 3 to repeat only three runs.",
             .. experiments.HasAbsoluteOptions ? _absolutePaths : [],
-            "", FormatCommand(["verify", .. code, "../study.zip"]), "",
+            "", FormatCommand(["verify", .. code, .. experiments.Modules.Select(GuardPath), "../study.zip"]), "",
             $"Run the whole study again, including any tuning. {Repeated}/table.csv should then",
             $"equal table.csv. {Repeated}/study.json has only the study's rules, such as its",
             "significance level, and no results.",

@@ -5,14 +5,13 @@ namespace Starling.Runs.Studies.Verification;
 
 /// <summary>
 /// study.zip: what somebody else needs to repeat a study. It has study.json, table and figure; of each run its experiment, manifest and
-/// rounds; and the files that they read, but for those of a megabyte and more, of which it has the hash.
+/// rounds; and the files that <see cref="PackedInputs"/> selects. Of the others, it has the hash.
 /// </summary>
 internal static class StudyPackage
 {
     /// <summary>Its name.</summary>
     public const string Name = "study.zip";
 
-    private const int MostOfInput = 1 << 20;
     private const string InputList = "inputs.json", InputFiles = "data";
 
     private static readonly DateTimeOffset _earliest = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -56,7 +55,7 @@ internal static class StudyPackage
     }
 
     /// <summary>Unpacks a study, so that it can be repeated.</summary>
-    /// <param name="path">The archive. The files and directories that were too large for it are looked for next to it.</param>
+    /// <param name="path">The archive. The files and directories that it leaves out are looked for next to it.</param>
     /// <param name="folder">Full path of an empty folder.</param>
     /// <exception cref="InputException">It is no package of a study, or a file is missing; all faults.</exception>
     public static void Unpack(string path, string folder)
@@ -74,6 +73,18 @@ internal static class StudyPackage
             throw new InputException(faults);
     }
 
+    /// <summary>Checks that a new study would replace only what an earlier one has written.</summary>
+    /// <param name="outputs">The full paths of the files that it writes.</param>
+    /// <exception cref="InputException">One of them exists, and the directory has no study.</exception>
+    public static void RequireOwnOutputs(string folder, IEnumerable<string> outputs)
+    {
+        // A user may delete study.json to start over with the same runs.
+        var hasStudy = File.Exists(Path.Combine(folder, StudyFile.Name))
+            || (File.Exists(Path.Combine(folder, Name)) && new KnownRuns(folder).All.Any());
+        if (!hasStudy && outputs.FirstOrDefault(Path.Exists) is { } taken)
+            throw new InputException($"--out: the study would replace {taken}; move that file, or choose another directory.");
+    }
+
     /// <summary>Returns the path that an input file has within a package.</summary>
     public static string LocateInput(string file) => $"{InputFiles}/{StudiedRun.HashOf(file)}";
 
@@ -82,21 +93,24 @@ internal static class StudyPackage
     {
         var packed = Within(folder, $"{InputFiles}/{hash}", path);
 
-        // Without its file, a translated module is translated again from the plug-in.
-        if (name == GraphFile.Name && !File.Exists(packed))
-            return null;
+        // The author's runs are beside the package.
+        var home = Path.GetDirectoryName(Path.GetFullPath(path))!;
         string[] candidates = File.Exists(packed) ? [packed] :
         [
+            .. targets.Select(target => Within(home, target, path)).Where(File.Exists).Take(1),
             .. ListAddedFiles(path, hash),
-            .. Directory.EnumerateFileSystemEntries(Path.GetDirectoryName(Path.GetFullPath(path))!).Order(StringComparer.Ordinal)
+            .. Directory.EnumerateFileSystemEntries(home).Order(StringComparer.Ordinal)
                 .Where(entry => ResolvedFile.StoredName(entry) is var stored && (name == stored || name.Split('-', 2)[^1] == stored)),
         ];
         if (candidates.Select(entry => new ResolvedInput(name, entry)).FirstOrDefault(input => input.Hash() == hash) is not { } found)
         {
-            var original = name.EndsWith(".zip", StringComparison.Ordinal) ? $"the directory {name[..^4]}, or the archive {name}," : name;
+            // The command names the plug-in, from which a module is translated again.
+            if (name is GraphFile.Name or NotebookFile.Name)
+                return null;
+            var original = name.EndsWith(".zip", StringComparison.Ordinal) ? $"the directory {name[..^4]}, or the archive {name}," : "it,";
             return candidates.Length > 0
                 ? $"{path}: {Path.GetFileName(candidates[0])} is not what the study read (SHA-256 {hash}); use the original."
-                : $"{path}: {name} was too large to include; put {original} next to the package (SHA-256 {hash}).";
+                : $"{path}: the package leaves out {name}; ask its author for {original} and put it next to the package (SHA-256 {hash}).";
         }
 
         using var content = found.Open();
@@ -140,21 +154,22 @@ internal static class StudyPackage
         ZipArchive zip, RunFolder run, Manifest manifest, Dictionary<string, string> packed)
     {
         var hashes = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var selected = new PackedInputs(run, manifest);
         string[] files = Directory.Exists(run.Inputs) ? Directory.GetFiles(run.Inputs, "*", SearchOption.AllDirectories) : [];
         foreach (var input in files.Order(StringComparer.Ordinal))
         {
             var name = Path.GetRelativePath(run.Inputs, input).Replace('\\', '/');
-            hashes[name] = AddInput(zip, input, manifest.Inputs?.Files.GetValueOrDefault(name), packed);
+            hashes[name] = selected.Contains(name)
+                ? AddInput(zip, input, packed)
+                : manifest.Inputs?.Files.GetValueOrDefault(name) ?? FileHashes.Compute(input).Sha256;
         }
 
         return hashes;
     }
 
     // Once, however many runs read it.
-    private static string AddInput(ZipArchive zip, string path, string? recorded, Dictionary<string, string> packed)
+    private static string AddInput(ZipArchive zip, string path, Dictionary<string, string> packed)
     {
-        if (new FileInfo(path).Length >= MostOfInput)
-            return recorded ?? FileHashes.Compute(path).Sha256;
         var hash = StudiedRun.HashOf(path);
         if (packed.TryAdd(hash, path))
             Add(zip, $"{InputFiles}/{hash}", path);
@@ -191,7 +206,7 @@ internal static class StudyPackage
     private static string Within(string folder, string name, string path)
     {
         var full = Path.GetFullPath(Path.Combine(folder, name));
-        return full.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal)
+        return full.StartsWith(folder.TrimEnd(Path.DirectorySeparatorChar) + Path.DirectorySeparatorChar, StringComparison.Ordinal)
             ? full
             : throw new InputException($"{path}: {name} points outside of the package; Starling did not create this archive.");
     }

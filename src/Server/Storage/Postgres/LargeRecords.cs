@@ -11,7 +11,7 @@ namespace Starling.Server.Storage.Postgres;
 internal sealed class LargeRecords(NpgsqlDataSource source, int most, int piece)
 {
     /// <summary>
-    /// PostgreSQL's limit of 1 GiB for a message, less what stands beside the value.
+    /// PostgreSQL's limit of 1 GiB for a message, less the rest of the statement.
     /// </summary>
     public const int MostInRow = (1 << 30) - (64 << 10);
 

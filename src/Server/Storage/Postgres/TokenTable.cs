@@ -23,8 +23,6 @@ internal sealed class TokenTable : ITokenList
         _known = Fetch();
     }
 
-    public bool IsNew => Look().IsNew;
-
     public IReadOnlyList<TokenRecord> Read() => Look().Valid;
 
     public void Add(TokenRecord record)
@@ -64,14 +62,6 @@ internal sealed class TokenTable : ITokenList
         var isThere = command.ExecuteNonQuery() == 1;
         _known = Fetch();
         return isThere;
-    }
-
-    public void Clear()
-    {
-        using var connection = Open();
-        using var command = new NpgsqlCommand("DELETE FROM starling_token", connection);
-        command.ExecuteNonQuery();
-        _known = Fetch();
     }
 
     // An idle silo's cache may be hours old, so requests that arrive together all wait for the query, unless it seems to hang.
@@ -124,16 +114,15 @@ internal sealed class TokenTable : ITokenList
             + "ORDER BY created, id",
             connection);
         using var reader = command.ExecuteReader();
-        var (isNew, valid) = (true, new List<TokenRecord>());
+        var valid = new List<TokenRecord>();
         while (reader.Read())
         {
-            isNew = false;
             // A token whose role is of a newer version is none here.
             if (reader.IsDBNull(6) && Enum.TryParse<Role>(reader.GetString(1), ignoreCase: true, out var role))
                 valid.Add(Record(reader, role) with { Name = reader.IsDBNull(7) ? null : reader.GetString(7) });
         }
 
-        return new(_time.GetTimestamp(), isNew, valid);
+        return new(_time.GetTimestamp(), valid);
     }
 
     private static TokenRecord Record(NpgsqlDataReader reader, Role role) => new(
@@ -150,5 +139,5 @@ internal sealed class TokenTable : ITokenList
         return connection;
     }
 
-    private sealed record Known(long Since, bool IsNew, IReadOnlyList<TokenRecord> Valid);
+    private sealed record Known(long Since, IReadOnlyList<TokenRecord> Valid);
 }

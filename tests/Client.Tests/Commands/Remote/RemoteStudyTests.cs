@@ -32,7 +32,7 @@ public sealed class RemoteStudyTests(ServedFolder served) : IClassFixture<Served
 
         Assert.True(code == ExitCode.Done, error);
         Assert.Contains("2 of 2 diverged", table);
-        using var http = new HttpClient { BaseAddress = served.HttpUrl };
+        using var http = new HttpClient(new AsOwner()) { BaseAddress = served.HttpUrl };
         var runs = JsonNode.Parse(await http.GetStringAsync("v1/experiments/newest"))!["runs"]!.AsArray().Select(run => $"run={run!["id"]}");
         Assert.Contains("2 of 2 diverged", await http.GetStringAsync($"v1/experiments/comparison?{string.Join('&', runs)}"));
 

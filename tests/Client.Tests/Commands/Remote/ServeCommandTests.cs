@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 
 namespace Starling.Client.Tests.Commands.Remote;
 
@@ -19,7 +17,7 @@ public sealed class ServeCommandTests : IDisposable
         using var process = Start("http://127.0.0.1:0,http://127.0.0.1:0");
         var grpc = await process.StandardOutput.ReadLineAsync(limit.Token);
         var http = await process.StandardOutput.ReadLineAsync(limit.Token);
-        using var client = new HttpClient { BaseAddress = new(http!["HTTP: ".Length..]) };
+        using var client = new HttpClient(new AsOwner()) { BaseAddress = new(http!["HTTP: ".Length..]) };
         var alive = await client.GetStringAsync("/alive", limit.Token);
         var (listed, _, _) = await Captured.RunAsync("list", "--server", grpc!["gRPC: ".Length..]);
         var (second, _, error) = await Captured.RunAsync("serve", "--data", _folder.Path, "--urls", "http://127.0.0.1:0,http://127.0.0.1:0");
@@ -33,7 +31,7 @@ public sealed class ServeCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("TLS and tokens are missing", "--urls", "http://0.0.0.0:0,http://127.0.0.1:0")]
+    [InlineData("TLS is missing", "--urls", "http://0.0.0.0:0,http://127.0.0.1:0")]
     [InlineData("needs a certificate", "--urls", "https://127.0.0.1:0,https://127.0.0.1:0")]
     [InlineData("expected two addresses", "--urls", "http://127.0.0.1:0")]
     [InlineData("cannot read a certificate with a private key", "--cert", "cert.pem", "--key", "key.pem")]
@@ -44,20 +42,6 @@ public sealed class ServeCommandTests : IDisposable
 
         Assert.Equal(ExitCode.BadInput, code);
         Assert.Contains(why, error);
-    }
-
-    [Fact]
-    public async Task ServingOtherMachinesWithoutTokens_IsBadInput()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.Now, DateTimeOffset.Now.AddDays(1));
-        var (cert, pem) = (_folder.Write("cert.pem", certificate.ExportCertificatePem()), _folder.Write("key.pem", key.ExportPkcs8PrivateKeyPem()));
-
-        var (code, _, error) = await Captured.RunAsync(
-            ["serve", "--data", _folder.Path, "--urls", "https://0.0.0.0:0,https://0.0.0.0:0", "--cert", cert, "--key", pem]);
-
-        Assert.Equal(ExitCode.BadInput, code);
-        Assert.Contains("tokens are missing", error);
     }
 
     private TestProcess Start(string urls)

@@ -3,44 +3,26 @@ namespace Starling.Client.Tests.Commands.Remote;
 public sealed class TokenCommandTests(ServedFolder served) : IClassFixture<ServedFolder>
 {
     [Fact]
-    public async Task AServerWithTokens_TurnsAwayWhoeverHasNone()
+    public async Task AServerWithTokens_StillAdmitsItsOwner_AndOthersByTheirRoles()
     {
-        var (open, _, _) = await served.RunAsync("list");
         var admin = await Create("--role", "admin");
         var metrics = await Create("--role", "metrics");
         var client = await Create("--role", "client", "--client", "2", "--expires", "1");
 
-        var (code, _, missing) = await served.RunAsync("list");
+        var (owner, _, _) = await served.RunAsync("list");
         var (granted, _, _) = await As(admin);
         var (refused, _, forbidden) = await As(client);
         var (_, table, _) = await Captured.RunAsync("token", "list", "--data", served.Data);
         var (revoked, _, _) = await Captured.RunAsync("token", "revoke", admin.Split('.')[0], "--data", served.Data);
         var (after, _, gone) = await As(admin);
 
-        Assert.Equal((ExitCode.Done, ExitCode.Done, ExitCode.Done), (open, granted, revoked));
-        Assert.Equal((ExitCode.Unreachable, ExitCode.Unreachable, ExitCode.Unreachable), (code, refused, after));
-        Assert.Contains("Authentication is required", missing);
+        Assert.Equal((ExitCode.Done, ExitCode.Done, ExitCode.Done), (owner, granted, revoked));
+        Assert.Equal((ExitCode.Unreachable, ExitCode.Unreachable), (refused, after));
         Assert.Contains("role does not allow this", forbidden);
         Assert.Contains("or was revoked", gone);
         Assert.Contains(client.Split('.')[0], table);
         Assert.Contains(metrics.Split('.')[0], table);
-        Assert.DoesNotContain(client.Split('.')[1], table + missing + forbidden + gone);
-    }
-
-    [Fact]
-    public async Task Disable_DeletesTheTokens_AndSaysIfThereAreNone()
-    {
-        var data = served.In("disabled");
-        await Captured.RunAsync("token", "create", "--role", "admin", "--data", data);
-
-        var first = await Captured.RunAsync("token", "disable", "--data", data);
-        var second = await Captured.RunAsync("token", "disable", "--data", data);
-
-        Assert.Equal(ExitCode.Done, first.Code);
-        Assert.Contains("Restart the server", first.Out);
-        Assert.False(File.Exists(Path.Combine(data, "tokens.json")));
-        Assert.Equal(ExitCode.Done, second.Code);
-        Assert.Contains($"already disabled for {data}", second.Out);
+        Assert.DoesNotContain(client.Split('.')[1], table + forbidden + gone);
     }
 
     [Theory]

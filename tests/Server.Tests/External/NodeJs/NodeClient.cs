@@ -16,7 +16,12 @@ internal static class NodeClient
         var (code, output, errors) = await TestProcess.RunAsync(new ProcessStartInfo("node", [.. arguments, .. options])
         {
             WorkingDirectory = SourceTree.Path("examples/clients/node"),
-            Environment = { ["NODE_PATH"] = SourceTree.Path(".starling/node/node_modules"), ["no_grpc_proxy"] = "127.0.0.1,localhost" },
+            Environment =
+            {
+                ["NODE_PATH"] = SourceTree.Path(".starling/node/node_modules"),
+                ["no_grpc_proxy"] = "127.0.0.1,localhost",
+                ["STARLING_TOKEN"] = FederationHost.FindToken(server),
+            },
         });
         return (code, output + errors);
     }

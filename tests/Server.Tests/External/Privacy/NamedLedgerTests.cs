@@ -15,16 +15,19 @@ public sealed class NamedLedgerTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
-    public void OnlyADryRun_StartsABudget_WhichOtherStateDirectoriesContinue()
+    [Theory]
+    [InlineData(Named, "budget")]
+    [InlineData(Unnamed, "privacy-ledger")]
+    public void OnlyADryRun_StartsABudget_WhichOtherStateDirectoriesContinue(string key, string file)
     {
-        Assert.Contains("create it with --dry-run", Reject(Named));
-        Assert.Equal(0, Open(Named, isDryRun: true)!.PredictEpsilon(_steps, updates: 0));
-        var spent = Open(Named)!.Charge(_steps);
+        Assert.Contains("create it with --dry-run", Reject(key));
+        Assert.Equal(0, Open(key, isDryRun: true)!.PredictEpsilon(_steps, updates: 0));
+        var spent = Open(key)!.Charge(_steps);
 
-        Assert.Equal(spent, Open(Named, isDryRun: true, state: "other")!.PredictEpsilon(_steps, updates: 0));
+        Assert.Equal(spent, Open(key, isDryRun: true, state: "other")!.PredictEpsilon(_steps, updates: 0));
         Assert.Contains("starts a new privacy budget", Assert.Single(_printed));
-        Assert.Contains("order 4\ndivergence 0.50000", File.ReadAllText(_folder["budget"]));
+        Assert.Contains("order 4\ndivergence 0.50000", File.ReadAllText(_folder[file]));
+        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(_folder[file]) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
     }
 
     [Fact]
@@ -32,24 +35,44 @@ public sealed class NamedLedgerTests : IDisposable
     {
         var ledger = Open(Named, isDryRun: true)!;
 
-        Assert.Contains("a privacy rule that names it", Reject(null));
-        Assert.Contains("a privacy rule that names it", Reject(Unnamed));
+        Assert.Contains("join with its privacy rule", Reject(null));
+        Assert.Contains("name that ledger", Reject(Unnamed));
         Assert.Contains("name that ledger", Reject(", ledger: second", isDryRun: true));
         File.Delete(ledger.FilePath);
         Assert.Contains("restore it", Reject(Named, isDryRun: true));
         Assert.Contains("it is missing", Assert.Throws<PrivacyRefusal>(() => ledger.Charge(_steps)).Message);
     }
 
-    [Fact]
-    public void AddingTheKey_CannotResetABudget()
+    [Theory]
+    [InlineData(Named)]
+    [InlineData(Unnamed)]
+    public void TheLedgerOfAStateDirectory_MovesWithItsBudget_UnlessThereIsAnother(string key)
     {
-        Directory.CreateDirectory(_folder["state"]);
-        var spent = Open(Unnamed)!.Charge(_steps);
-        Open(null);
+        var spent = ChargeLedgerIn("state");
+        ChargeLedgerIn("second");
+        Assert.Contains("join with its privacy rule", Reject(null));
 
-        Assert.Contains("its updates are not protected", Assert.Single(_printed));
-        Assert.Contains("a ledger of its own", Reject(Named, isDryRun: true));
-        Assert.Equal(spent, Open(", ledger: state/privacy-ledger")!.PredictEpsilon(_steps, updates: 0));
+        Assert.Equal(spent, Open(key)!.PredictEpsilon(_steps, updates: 0));
+
+        Assert.False(File.Exists(_folder["state/privacy-ledger"]));
+        Assert.Contains("a ledger of its own", Assert.Throws<InputException>(() => Open(key, state: "second")).Message);
+        Assert.Equal(spent, Open(", ledger: second/privacy-ledger", state: "second")!.PredictEpsilon(_steps, updates: 0));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void AMoveThatWasKilled_IsFinished(bool wasCopied)
+    {
+        var spent = ChargeLedgerIn("state");
+        var content = File.ReadAllText(_folder["state/privacy-ledger"]);
+        var target = Open(Unnamed)!.FilePath;
+        File.WriteAllText(_folder["state/privacy-ledger"], content);
+        if (!wasCopied)
+            File.Delete(target);
+
+        Assert.Equal(spent, Open(Unnamed)!.PredictEpsilon(_steps, updates: 0));
+        Assert.False(File.Exists(_folder["state/privacy-ledger"]));
     }
 
     [Theory]
@@ -59,6 +82,13 @@ public sealed class NamedLedgerTests : IDisposable
     [InlineData(", ledger: ~/budget")]
     [InlineData(", ledger: .")]
     public void AValueThatNamesNoFile_IsRejected(string key) => Assert.Contains("privacy.ledger", Reject(key, isDryRun: true));
+
+    private double ChargeLedgerIn(string state)
+    {
+        var ledger = new PrivacyLedger(new(8, 1e-5, 200, _folder[$"{state}/privacy-ledger"]));
+        ledger.TryCreate();
+        return ledger.Charge(_steps);
+    }
 
     private string Reject(string? key, bool isDryRun = false) => Assert.Throws<InputException>(() => Open(key, isDryRun)).Message;
 
@@ -74,6 +104,6 @@ public sealed class NamedLedgerTests : IDisposable
             DryRun = isDryRun ? _printed.Add : null,
             Report = _printed.Add,
         };
-        return SiteConsent.ReadPolicy(request)?.Privacy is { } rule ? new(_folder[state], rule) : null;
+        return SiteConsent.ReadPolicy(request)?.Privacy is { } rule ? new(rule) : null;
     }
 }

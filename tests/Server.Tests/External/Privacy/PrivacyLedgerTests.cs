@@ -10,7 +10,7 @@ public sealed class PrivacyLedgerTests : IDisposable
 
     private readonly TempFolder _folder = new();
 
-    private string LedgerFile => Path.Combine(_folder.Path, PrivacyLedger.FileName);
+    private string LedgerFile => Path.Combine(_folder.Path, PrivacyRule.DefaultLedger);
 
     public void Dispose() => _folder.Dispose();
 
@@ -108,5 +108,11 @@ public sealed class PrivacyLedgerTests : IDisposable
         Assert.Contains("no noise_multiplier", Assert.Throws<PrivacyRefusal>(() => Open(1).Charge(_steps)).Message);
     }
 
-    private PrivacyLedger Open(double budget = 8) => new(_folder.Path, new(budget, Delta: 1e-5, Samples: 200));
+    private PrivacyLedger Open(double budget = 8)
+    {
+        var ledger = new PrivacyLedger(new(budget, Delta: 1e-5, Samples: 200, LedgerFile));
+        if (!Path.Exists(LedgerFile))
+            ledger.TryCreate();
+        return ledger;
+    }
 }

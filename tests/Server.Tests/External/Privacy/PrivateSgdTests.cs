@@ -1,4 +1,5 @@
 using System.Text;
+using Starling.Algorithms.Privacy;
 using Starling.Joining.Privacy;
 using Xunit;
 
@@ -126,7 +127,9 @@ public sealed class PrivateSgdTests(Xunit.Abstractions.ITestOutputHelper output)
     public void AnAudit_StaysBelowEpsilon_UnlessTheNoiseIsSeededOrNothingIsClipped(bool isSeeded, double clip, bool holds)
     {
         var steps = new NoisySteps(Count: 1, BatchSize: 4, Samples: 4, Clip: 1, NoiseMultiplier: 4.1);
-        var reported = new PrivacyLedger(_folder.Path, new(1, 1e-5, 4)).Charge(steps);
+        var ledger = new PrivacyLedger(new(1, 1e-5, 4, _folder["ledger"]));
+        ledger.TryCreate();
+        var reported = ledger.Charge(steps);
         steps = steps with { Clip = clip, NoiseMultiplier = steps.NoiseMultiplier / clip };
         const string rows = "x,label\n1,0.5\n1,-0.5\n0.2,0.1\n";
 

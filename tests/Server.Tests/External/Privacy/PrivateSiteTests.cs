@@ -18,7 +18,9 @@ public sealed class PrivateSiteTests : IAsyncLifetime
     private ScriptedServer _server = null!;
     private int _files;
 
-    private string Ledger => Path.Combine(_folder.Path, "state", PrivacyLedger.FileName);
+    private string Ledger => _folder[PrivacyRule.DefaultLedger];
+
+    private bool IsCharged => !File.ReadAllText(Ledger).Contains("divergence 1E-300");
 
     public async Task InitializeAsync() => _server = await ScriptedServer.Start();
 
@@ -52,6 +54,31 @@ public sealed class PrivateSiteTests : IAsyncLifetime
 
     [Long]
     [Theory(Timeout = 120_000)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task AKilledSite_SendsTheSameReplyAgain_AndIsChargedOnce(bool hasRule)
+    {
+        using var processes = new StarlingProcesses();
+        var request = CreateRequest();
+        string[] rule = hasRule ? ["--allow", request.AllowFile!] : [];
+        string[] join = ["join", "--server", $"{_server.Address}", "--client-id", "0", "--data", request.DataFile!, "--state", _folder["state"]];
+        List<(Blob Update, string Ledger)> lives = [];
+
+        for (var life = 0; life < 2; life++)
+        {
+            var process = processes.Start([.. join, .. rule]).Process;
+            var site = await Admit("one", new TaskCompletionSource<JoinEnd>().Task, []);
+            lives.Add(((await Order(site, model: 1)).Reply.Message, File.ReadAllText(Ledger)));
+            process.Kill();
+            await process.WaitForExitAsync();
+        }
+
+        Assert.Equal(lives[0], lives[1]);
+        Assert.Equal(hasRule, IsCharged);
+    }
+
+    [Long]
+    [Theory(Timeout = 120_000)]
     [InlineData(1, "0.50000")]
     [InlineData(2, "1.00000")]
     public async Task AReplacedOrder_IsFinishedFirst_AndOnlyAnotherModelIsChargedAgain(float model, string divergence)
@@ -63,7 +90,7 @@ public sealed class PrivateSiteTests : IAsyncLifetime
         await site.Stream.Order(number: 1, round: 1, state: 0, ScriptedStream.BlobOf(first));
         await site.Stream.Next();
         await site.Stream.Chunk(ScriptedStream.BlobOf(first), first, 0, first.Length);
-        await Wait.Until(() => File.Exists(Ledger), "the update is charged");
+        await Wait.Until(() => IsCharged, "the update is charged");
 
         await site.Stream.Send(new() { Excluded = new() { Order = 1, Reason = "late" } });
         await site.Stream.Order(number: 2, round: 1, state: 0, ScriptedStream.BlobOf(second));
@@ -88,7 +115,7 @@ public sealed class PrivateSiteTests : IAsyncLifetime
 
     [Theory(Timeout = 120_000)]
     [InlineData(null, "it is damaged")]
-    [InlineData("privacy-ledger.tmp", "it cannot be used")]
+    [InlineData("../privacy-ledger.tmp", "it cannot be used")]
     [InlineData("one-0/1-0-local.step.tmp", "an update cannot be stored")]
     public async Task ADamagedLedgerOrAFailedWrite_SendsNoUpdate_AndEndsTheParticipation(string? blocked, string expected)
     {
@@ -124,13 +151,12 @@ public sealed class PrivateSiteTests : IAsyncLifetime
     public async Task AReplyFromAJoinWithoutTheRule_IsNotSentAgain()
     {
         var plain = await Join("one", CreateRequest() with { AllowFile = null });
-        var seeded = (await Order(plain, model: 1)).Reply;
+        var unprotected = (await Order(plain, model: 1)).Reply;
         await Finish(plain);
-        Assert.Contains(_printed, line => line.Contains("follows from the seed"));
 
         var site = await Join("one", CreateRequest());
 
-        Assert.NotEqual(seeded.Message, (await Order(site, model: 1)).Reply.Message);
+        Assert.NotEqual(unprotected.Message, (await Order(site, model: 1)).Reply.Message);
         await Finish(site);
     }
 
@@ -151,7 +177,7 @@ public sealed class PrivateSiteTests : IAsyncLifetime
 
         Assert.Equal(key, site.Answer.Declined.Key);
         await ExpectRefusal(site, key);
-        Assert.False(File.Exists(Ledger));
+        Assert.False(IsCharged);
     }
 
     [Fact(Timeout = 120_000)]
@@ -172,12 +198,11 @@ public sealed class PrivateSiteTests : IAsyncLifetime
     }
 
     [Fact]
-    public void APlan_WarnsOfTheSeed_AndNeedsNoSizesOfSites()
+    public void APlan_NeedsNoSizesOfSites()
     {
         Assert.Contains("standard deviation 0.25 per parameter", Plan("local.batch_size=8"));
-        Assert.Contains("protects nothing", Plan());
         Assert.Contains(
-            "one client; but the privacy noise follows from the seed",
+            "(privacy, epsilon ",
             Plan("local.privacy=null", "algorithm={name: dp_fedavg, clip: 1, noise_multiplier: 1, delta: 0.00001}"));
         var failure = Assert.Throws<InputException>(() => Plan("local.privacy={kind: dp_sgd, clip: 1, target_epsilon: 2, delta: 0.00001}"));
         Assert.Contains("set noise_multiplier", failure.Message);
@@ -229,9 +254,10 @@ public sealed class PrivateSiteTests : IAsyncLifetime
         await site.End;
     }
 
-    private async Task<Joined> Join(string id, JoinRequest request, params string[] settings)
+    private Task<Joined> Join(string id, JoinRequest request, params string[] settings) => Admit(id, SiteFixture.Join(request), settings);
+
+    private async Task<Joined> Admit(string id, Task<JoinEnd> end, string[] settings)
     {
-        var end = SiteFixture.Join(request);
         var stream = await _server.Next();
         await stream.Next();
         var welcome = new Welcome
@@ -247,13 +273,16 @@ public sealed class PrivateSiteTests : IAsyncLifetime
         return new(stream, await Serve(stream, new byte[4]), end);
     }
 
-    private JoinRequest CreateRequest(string table = Table) =>
-        new(_server.Address, "", 0, Dataset.Empty(new(1, 0, null)), Path.GetDirectoryName(Ledger)!)
+    private JoinRequest CreateRequest(string table = Table)
+    {
+        new PrivacyLedger(new(8, 1e-5, 200, Ledger)).TryCreate();
+        return new(_server.Address, "", 0, Dataset.Empty(new(1, 0, null)), _folder["state"])
         {
             DataFile = Write(table),
             AllowFile = Write(Rule),
             Report = _printed.Enqueue,
         };
+    }
 
     private string Write(string text)
     {

@@ -11,7 +11,7 @@ internal sealed class PythonClient : IDisposable
     private readonly Task<string> _output;
     private readonly Task<string> _errors;
 
-    private PythonClient(string folder, params string[] arguments)
+    private PythonClient(string folder, string? token, params string[] arguments)
     {
         var start = new ProcessStartInfo(TestPython.Interpreter, arguments)
         {
@@ -20,6 +20,7 @@ internal sealed class PythonClient : IDisposable
             RedirectStandardError = true,
             Environment = { ["PYTHONDONTWRITEBYTECODE"] = "1", ["OMP_NUM_THREADS"] = "1", ["no_grpc_proxy"] = "127.0.0.1" },
         };
+        start.Environment["STARLING_TOKEN"] = token;
         _process = TestProcess.Launch(start);
         (_output, _errors) = (_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
     }
@@ -35,12 +36,12 @@ internal sealed class PythonClient : IDisposable
 
     /// <summary>Lets a client join whose files are in a folder of this repository.</summary>
     public static PythonClient JoinFrom(string folder, Uri server, int client, string data, string state, params string[] more) =>
-        new(folder, ["join.py", "--server", $"{server}", "--client-id", $"{client}", "--data", data, "--state", state, "--retry-seconds", "30", .. more]);
+        new(folder, FederationHost.FindToken(server), ["join.py", "--server", $"{server}", "--client-id", $"{client}", "--data", data, "--state", state, "--retry-seconds", "30", .. more]);
 
     /// <summary>What a line of Python prints, which can use the client's modules.</summary>
     public static async Task<string> Evaluate(string expression)
     {
-        using var python = new PythonClient(Today, "-c", expression);
+        using var python = new PythonClient(Today, token: null, "-c", expression);
         var (code, output, errors) = await python.End();
         return code == 0 ? output.Trim() : throw new InvalidOperationException(errors);
     }

@@ -44,7 +44,7 @@ public sealed partial class DefaultsTests
            select line,
     ];
 
-    // A default that depends on other keys is described in words, which stand in brackets here.
+    // A default that depends on other keys is described in words, in brackets.
     private static List<string> ListDeclared(JsonNode? node, string key, string kinds)
     {
         if (node is not JsonObject schema)

@@ -1,8 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
-using Starling.Algorithms.Numerics;
 
-namespace Starling.Joining.Privacy;
+namespace Starling.Algorithms.Privacy;
 
 /// <summary>Random numbers that nobody can repeat. Not thread-safe.</summary>
 /// <param name="fill">Writes random bytes. Only tests use another source than the operating system.</param>
