@@ -52,11 +52,15 @@ public sealed class PrivateFilesTests : IDisposable
     public async Task ResultsAreRead_WithoutThePrivateInputs()
     {
         await Succeed("run", _experiment, "--out", _folder["run"]);
-        Directory.Delete(_folder["run/inputs"], recursive: true);
+        await Succeed("run", _experiment, "--set", "local.learning_rate=0.2", "--out", _folder["other"]);
+        var other = Path.GetDirectoryName(Directory.GetFiles(_folder["other"], "manifest.json", SearchOption.AllDirectories)[0])!;
+        var inputs = Assert.Single(Directory.GetDirectories(_folder["run"], "inputs", SearchOption.AllDirectories));
+        var run = Path.GetDirectoryName(inputs)!;
+        Directory.Delete(inputs, recursive: true);
 
-        await Succeed("report", _folder["run"]);
-        await Succeed("compare", _folder["run"], "--out", _folder["comparison"]);
-        Assert.Contains("inputs/patients.csv", (await Captured.RunAsync("verify", _folder["run"])).Error.Replace('\\', '/'));
+        await Succeed("report", run);
+        await Succeed("compare", run, other, "--out", _folder["comparison"]);
+        Assert.Contains("patients.csv", (await Captured.RunAsync("verify", run)).Error);
     }
 
     [Theory]

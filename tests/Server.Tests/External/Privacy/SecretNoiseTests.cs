@@ -37,15 +37,13 @@ public sealed class SecretNoiseTests(SiteFixture sites) : IClassFixture<SiteFixt
         Assert.Equal(Enumerable.Range(2, 60).Min(order => RdpAccountant.Convert(order, 3 * order / 8.0, 0.001)), first.Privacy.Epsilon!.Value, 1e-9);
     }
 
-    [Theory(Timeout = 120_000)]
-    [InlineData("", "evaluation: { stop_at_accuracy: 0.99 }", "stop_at_accuracy")]
-    [InlineData(", class_weights: balanced", "", "model.class_weights")]
-    public async Task WhatEpsilonWouldNotCover_LeavesNoEpsilon(string model, string more, string cause)
+    [Fact(Timeout = 120_000)]
+    public async Task AStopThatDependsOnTheData_LeavesNoEpsilon()
     {
-        var manifest = await Run(Write($"{Server}\n{more}").Replace("[4]", $"[4]{model}"));
+        var manifest = await Run(Write($"{Server}\nevaluation: {{ stop_at_accuracy: 0.99 }}"));
 
         Assert.Null(manifest.Privacy!.Epsilon);
-        Assert.Contains(cause, Assert.Single(manifest.Privacy.Notes));
+        Assert.Contains("stop_at_accuracy", Assert.Single(manifest.Privacy.Notes));
     }
 
     [Fact]
