@@ -10,8 +10,8 @@ public sealed class StudyPackageTests : IDisposable
 
     [Theory]
     [InlineData("{}", "study.json", "not a study package")]
-    [InlineData("""{ "/etc/run": { "a.npz": "00" } }""", "inputs.json", "leaves out a.npz")]
-    [InlineData("""{ "run": { "../../../a.npz": "00" } }""", "inputs.json", "the package leaves out")]
+    [InlineData("""{ "/etc/run": { "a.npz": "00" } }""", "inputs.json", "points outside of the package")]
+    [InlineData("""{ "run": { "../../../a.npz": "00" } }""", "inputs.json", "points outside of the package")]
     [InlineData("[", "inputs.json", "inputs.json is corrupt")]
     public void APackage_ThatIsNone_IsRefused(string content, string name, string expected)
     {

@@ -1,4 +1,4 @@
-namespace Starling.Server.Startup;
+namespace Starling.Server.Storage;
 
 /// <summary>The layout of a server's data directory, in which the user may have files too.</summary>
 internal static class DataFolder
