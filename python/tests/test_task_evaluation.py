@@ -248,7 +248,7 @@ def test_a_run_of_an_earlier_worker_continues_with_the_current_batches_and_says_
     assert list(starling.load(stored)["test_size"]) == [16, 16, 16]
     assert "with earlier versions of Starling, set model.micro_batch: 64" in " ".join(output.split())
     # The progress and the summary show the task's metric.
-    assert re.search(r"size 64, loss .* best +size +train loss", output, re.DOTALL), output
+    assert re.search(r"size 16, loss .* best +size +train loss", output, re.DOTALL), output
 
 
 def test_only_runs_with_corrected_metrics_record_the_correction(runs):
