@@ -78,6 +78,20 @@ public sealed class PrivateFilesTests : IDisposable
         Assert.Equal([own], Directory.GetFileSystemEntries(_folder["paper"]));
     }
 
+    [Fact]
+    public async Task AComparison_ReplacesOnlyItsOwnTables()
+    {
+        await Succeed("run", _experiment, "--seeds", "2", "--out", _folder["study"]);
+        var own = Write("paper/table.tex", "mine");
+        string[] compare = ["compare", _folder["study"], "--out", _folder["paper"]];
+
+        Assert.Contains($"would replace {own}", (await Captured.RunAsync(compare)).Error);
+        Assert.Equal("mine", File.ReadAllText(own));
+        File.Delete(own);
+        await Succeed(compare);
+        await Succeed(compare);
+    }
+
     [UnixFact("file modes")]
     public async Task EveryCopyOfATable_IsPrivate_AndAServerKeepsTheUsersFiles()
     {
