@@ -92,6 +92,25 @@ public sealed class PrivateFilesTests : IDisposable
         await Succeed(compare);
     }
 
+    [Theory]
+    [InlineData("rounds.csv")]
+    [InlineData("timeline.json")]
+    public async Task SimulatedTimes_ReplaceOnlyTheirOwnFiles(string name)
+    {
+        var own = Write($"times/{name}", "mine");
+        string[] time =
+        [
+            "time", _experiment, "--set", "algorithm.name=fedavg", "--set", "topology=null", "--set", "devices={kind: constant, per_sample: 5ms}",
+            "--out", _folder["times"],
+        ];
+
+        Assert.Contains($"would replace {own}", (await Captured.RunAsync(time)).Error);
+        Assert.Equal("mine", File.ReadAllText(own));
+        File.Delete(own);
+        await Succeed(time);
+        await Succeed(time);
+    }
+
     [UnixFact("file modes")]
     public async Task EveryCopyOfATable_IsPrivate_AndAServerKeepsTheUsersFiles()
     {

@@ -41,7 +41,11 @@ internal sealed class TimeCommand(Terminal terminal, Catalogue catalogue)
 
         var output = parsed.GetValue(_output);
         if (output is not null)
+        {
             checkedFile.Inputs.Check("--out", TimingFiles.NamesOf(setup).Select(name => Path.Combine(output, name)));
+            TimingFiles.RequireOwnOutputs(output, setup);
+        }
+
         var plan = output is null ? TimePlan.Of(setup, cancellation: cancellation) : TimingFiles.Write(output, setup, cancellation);
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, plan);
