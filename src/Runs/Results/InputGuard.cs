@@ -34,6 +34,15 @@ internal sealed class InputGuard(IEnumerable<string> inputs)
             .. program.Imports.Select(name => Path.Combine(Path.GetDirectoryName(program.Path)!, name))]
         : []);
 
+    /// <summary>Checks the outputs of a command in a directory where it has not written before.</summary>
+    /// <param name="writer">The subject of the message, such as "the study".</param>
+    /// <exception cref="InputException">One of them exists.</exception>
+    public static void RequireAbsent(IEnumerable<string> outputs, string writer)
+    {
+        if (outputs.FirstOrDefault(Path.Exists) is { } taken)
+            throw new InputException($"--out: {writer} would replace {taken}; move that file, or choose another directory.");
+    }
+
     /// <summary>Returns a guard for these inputs and further ones.</summary>
     public InputGuard With(IEnumerable<string> more) => new(_inputs.Concat(more));
 

@@ -81,8 +81,8 @@ internal static class StudyPackage
         // A user may delete study.json to start over with the same runs.
         var hasStudy = File.Exists(Path.Combine(folder, StudyFile.Name))
             || (File.Exists(Path.Combine(folder, Name)) && new KnownRuns(folder).All.Any());
-        if (!hasStudy && outputs.FirstOrDefault(Path.Exists) is { } taken)
-            throw new InputException($"--out: the study would replace {taken}; move that file, or choose another directory.");
+        if (!hasStudy)
+            InputGuard.RequireAbsent(outputs, "the study");
     }
 
     /// <summary>Returns the path that an input file has within a package.</summary>
