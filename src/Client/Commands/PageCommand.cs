@@ -39,7 +39,7 @@ internal sealed class PageCommand(Terminal terminal)
         terminal.Out.WriteValue("page: ", address.Text);
         address.WriteTokenFile(terminal.Out);
         await terminal.Out.WriteLineAsync("Press Ctrl-C to stop the dashboard.");
-        await terminal.Out.FlushAsync(cancellation);
+        await terminal.Out.FlushAsync(CancellationToken.None);
         var over = new TaskCompletionSource();
         await using var registration = cancellation.Register(over.SetResult);
         await over.Task;

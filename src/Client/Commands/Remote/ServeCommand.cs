@@ -86,7 +86,7 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         if (terminal.IsInteractive)
             terminal.Out.WriteValue("dashboard: ", address.Text);
         address.WriteTokenFile(terminal.Out);
-        await terminal.Out.FlushAsync(cancellation);
+        await terminal.Out.FlushAsync(CancellationToken.None);
         if (display is not null && options.LogLevel == LogLevel.Information)
             await display.FollowAsync(server, cancellation);
         var over = new TaskCompletionSource();
