@@ -57,10 +57,15 @@ public sealed class MetricsTests(ServerFixture server) : IClassFixture<ServerFix
                 await http.GetStringAsync("/metrics");
         }
 
-        var text = await http.GetStringAsync("/metrics");
+        // The gauges are recreated in the background, and a request during that time lacks some.
+        string[] gauges = ["starling_round", "starling_train_loss", "starling_test_accuracy"];
+        var text = await Wait.Until(
+            () => http.GetStringAsync("/metrics"),
+            now => gauges.All(gauge => now.Contains($"\n{gauge}{{", StringComparison.Ordinal)),
+            "all gauges are there");
 
         Assert.Equal(1, Value(text, "starling_round{experiment=\"e2900\"}"));
-        foreach (var gauge in (string[])["starling_round", "starling_train_loss", "starling_test_accuracy"])
+        foreach (var gauge in gauges)
             Assert.Equal(100, text.Split('\n').Count(line => line.StartsWith($"{gauge}{{", StringComparison.Ordinal)));
         Assert.DoesNotContain("overflow", text);
     }
