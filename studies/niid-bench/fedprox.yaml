@@ -8,4 +8,4 @@ data:
 model: { kind: lenet5 }
 local: { epochs: 10, batch_size: 64, learning_rate: 0.01, momentum: 0.9, weight_decay: 0.00001 }
 algorithm: { name: fedprox, mu: 0.01, weighting: samples }
-evaluation: { every: 1, clients: 1 }
+evaluation: { every: 1, clients: 1, objective: uniform }

@@ -11,6 +11,6 @@ data:
   augment: { flip: true, crop: 4 }
 model: { kind: FedAuCnn }
 local: { steps: 10, batch_size: 128, learning_rate: 0.05, schedule: { kind: inverse_sqrt, timescale: 10 }, drop_last: true }
-algorithm: { name: fedau, interval_cutoff: 50 }
+algorithm: { name: fedau, interval_cutoff: 50, server_learning_rate: 1 }
 participation: { kind: trace, path: trace.npz }
 evaluation: { every: 10, clients: 1 }

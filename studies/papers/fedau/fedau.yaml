@@ -9,6 +9,6 @@ data:
   augment: { flip: true, crop: 4 }
 model: { kind: lenet5 }
 local: { steps: 5, batch_size: 16, learning_rate: 0.1 }
-algorithm: { name: fedau, interval_cutoff: 50 }
+algorithm: { name: fedau, interval_cutoff: 50, server_learning_rate: 1 }
 participation: { kind: bernoulli, mean: 0.1, min: 0.02, label_alpha: 0.1 }
 evaluation: { every: 50, clients: 1 }
