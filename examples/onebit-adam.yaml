@@ -21,7 +21,6 @@ local:
 algorithm:
   name: onebit_adam
   warmup_rounds: 75           # 15 % of the rounds
-  epsilon: 1e-3
   frozen_mask: zero_inputs    # weights of always-blank pixels have a zero second moment, so sign updates would blow them up
 
 evaluation:

@@ -40,7 +40,7 @@ internal sealed class AlgorithmCost
         (_encoding, _encodings, _decodings) = Name switch
         {
             "onebit_adam" => (new ScaledSign(SignScale.L1).Encoding(dim, new RandomKey(0)), 1, 2),
-            "econtrol" => (AlgorithmFactory.CompressorOf(experiment, experiment.Compression.Up, _setup.Architecture.Layout)!.Encoding(dim, new RandomKey(0)), 1, 1),
+            "econtrol" => (_setup.Runtime.Settings.Up.Compressor!.Encoding(dim, new RandomKey(0)), 1, 1),
             _ => (null, 0, 0),
         };
     }

@@ -4,7 +4,7 @@ rounds: 200
 data: { source: digits, clients: 20, partition: { kind: dirichlet, alpha: 1 } }
 model: { kind: linear }
 local: { epochs: 2, batch_size: 16, learning_rate: 0.05 }
-algorithm: { name: fedavg, weighting: uniform }
+algorithm: { name: fedavg }
 attack: { kind: sign_flip, count: 5, scale: 4 }
 aggregation: { kind: median }
 evaluation: { every: 10 }

@@ -4,5 +4,5 @@ rounds: 200
 data: { source: digits, clients: 20, partition: { kind: dirichlet, alpha: 1 } }
 model: { kind: linear }
 local: { epochs: 2, batch_size: 16, learning_rate: 0.05 }
-algorithm: { name: fedavg, weighting: uniform }
+algorithm: { name: fedavg }
 evaluation: { every: 10 }

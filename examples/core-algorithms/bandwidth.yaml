@@ -9,4 +9,4 @@ local: { steps: 1, batch_size: 16, learning_rate: 0.01 }
 devices: { kind: constant, per_sample: 50us }
 network: { kind: constant, up: 1Gbit, down: 1Gbit }
 evaluation: { every: 2 }
-algorithm: { name: onebit_adam, epsilon: 0.001, warmup_rounds: 20, frozen_mask: zero_inputs }
+algorithm: { name: onebit_adam, warmup_rounds: 20, frozen_mask: zero_inputs }

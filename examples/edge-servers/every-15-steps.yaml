@@ -4,7 +4,7 @@
 name: every-15-steps
 seed: 1
 rounds: 32
-data: { source: digits, clients: 20, partition: { kind: pathological, classes_per_client: 1 } }
+data: { source: digits, clients: 20, partition: { kind: pathological, classes_per_client: 1 }, order: index }
 model: { kind: linear }
 local: { steps: 15, batch_size: full, learning_rate: 0.2 }
 algorithm: { name: fedavg }

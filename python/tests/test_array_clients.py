@@ -109,7 +109,7 @@ def runs(home):
         "no-local": experiment("Counting", local=None),
         "noisy": experiment("Noisy"),
         "two-workers": experiment("Noisy", parallelism=2),
-        "compressed": experiment(compression={"up": {"kind": "top_k", "fraction": 0.5}}, algorithm=UNIFORM, aggregation={"kind": "median"}),
+        "compressed": experiment(compression={"up": {"kind": "top_k", "fraction": 0.5}}, aggregation={"kind": "centred_clipping", "radius": 1}),
         **{
             name: experiment(algorithm={"name": name, **options}, **({"topology": {"kind": "pairs"}} if name == "noloco" else {}))
             for name, options in ALGORITHMS.items()
@@ -127,7 +127,8 @@ def test_fedavg_matches_a_plain_loop(home, runs):
         assert found.shape == expected.shape and found == pytest.approx(expected, abs=1e-6)
     loss, _, metrics = client.evaluate(x, client.data(False, 0) + client.data(False, 1), {})
     assert [run[f"test_{name}"][-1] for name in ("loss", "accuracy", "median")] == pytest.approx([loss, metrics["accuracy"], metrics["median"]])
-    assert run["train_loss"][-1] == pytest.approx(np.mean([client.evaluate(x, client.data(True, i), {})[0] for i in range(2)]))
+    losses = [client.evaluate(x, client.data(True, i), {})[0] for i in range(2)]
+    assert run["train_loss"][-1] == pytest.approx(np.average(losses, weights=[10, 30]))
     assert run["test_imported"][-1] == 0
 
 

@@ -73,6 +73,8 @@ def experiment(name, is_built_in=False, local={}, **keys):
     rate = 0.003 if name == "OneBitAdam" else 0.1
     if name in ("DFedSAM", "DFedSam", "Choco"):
         keys["topology"] = {"kind": "ring"}
+    if name in ("EControl", "Choco"):
+        keys.setdefault("compression", {"up": {"kind": "none"}})
     if name == "OneBitAdam" and not is_built_in:
         keys.setdefault("compression", {"up": {"kind": "sign", "scale": "l2"}})
     return {
@@ -136,11 +138,8 @@ def test_a_copy_stops_where_it_would_be_another_algorithm(home, name, keys, reme
     assert code == 1 and remedy in output, output
 
 
-def test_the_error_is_fed_back_once_and_a_finding_says_so(runs):
+def test_the_error_is_fed_back_once(runs):
     assert runs["twice"].hash == runs["EControl", "top_k"][0].hash
-    for run in runs["twice"], *runs["Scaffold", "feedback"]:
-        assert ("warning", "error_feedback") in [(finding["severity"], finding["topic"]) for finding in run.findings]
-    assert "use l1" not in runs["OneBitAdam", "plain"][0].notes
 
 
 def test_the_guide_has_the_scaffold_of_the_example():

@@ -37,7 +37,5 @@ def test_nodes_share_the_test_set_unless_the_task_has_its_own_evaluate(folder):
     })
     # On a complete graph, all nodes have the mean model, and their parts cover the test set exactly once.
     for name in "native", "python":
-        assert "estimated from 10 of the 40 test samples" in runs[name].notes
         assert runs[name]["mean_node_accuracy"][-1] == pytest.approx(runs[name]["test_accuracy"][-1])
     assert runs["own"]["mean_node_accuracy"][-1] == pytest.approx(0.4)
-    assert "the task's own evaluate gets the whole test set" in runs["own"].notes

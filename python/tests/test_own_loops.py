@@ -27,7 +27,7 @@ SCRIPTS = ["Gan", "Gpt", *(["Detection"] if can_train_models_of("torchvision") e
 SETTINGS = {
     **{name: dict(algorithm={"name": name}) for name in ("fedavg", "fedau", "diloco", "fednova")},
     **{name: dict(algorithm={"name": name}, **RING) for name in ("dfedavg", "sgp")},
-    "choco_sgd": dict(algorithm={"name": "choco_sgd", "consensus_step": 0.5}, **RING),
+    "choco_sgd": dict(algorithm={"name": "choco_sgd", "consensus_step": 0.5}, compression={"up": {"kind": "none"}}, **RING),
     "personal": dict(model=PERSONAL),
     "frozen": dict(model={"parts": {"frozen": "0.*"}, "buffers": {"kind": "frozen"}}),
     "decay": dict(local={"learning_rate_decay": 0.5, "epochs": 2}),

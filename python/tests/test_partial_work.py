@@ -82,7 +82,7 @@ def runs(home):
         "fit": experiment("fedavg", data={"source": "Fitting", "clients": CLIENTS}, model={"kind": "Fitting"}, local={"batch_size": 2}),
         "once": experiment("Counting", local={"partial_work": {"probability": 1, "min": 2, "redraw": False}}),
         "deadline": experiment("fedavg", schedule={"kind": "rounds", "deadline": "33s"}, **DEVICES),
-        "buffered": experiment("fedcm", schedule={"kind": "buffered", "size": 2}, **DEVICES),
+        "buffered": experiment("fedcm", schedule={"kind": "buffered", "size": 2, "staleness": {"kind": "none"}}, **DEVICES),
         **{f"listed-{name}": experiment(name, **listed) for name in ("fedavg", "fednova")},
         **{f"{name}-copy": create_pair(name, local=WORK) for name in CORE},
         **{f"{name}-{threads}": create_pair(name, True, local=WORK, parallelism=threads) for name in CORE for threads in (1, 2)},

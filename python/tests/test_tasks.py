@@ -166,8 +166,8 @@ def home(tmp_path_factory):
 @pytest.fixture(scope="module")
 def runs(home):
     return run_all(home, "tasks.py", {
-        "tokens": experiment("Tokens", evaluation={"per_client": True}),
-        "pieces": experiment("Tokens", {"micro_batch": 3}),
+        "tokens": experiment("Tokens", evaluation={"per_client": True, "objective": "uniform"}),
+        "pieces": experiment("Tokens", {"micro_batch": 3}, evaluation={"objective": "uniform"}),
         "python": experiment("Tokens", {"micro_batch": 3}, algorithm={"name": "Plain"}),
         "loop": experiment("Tokens", algorithm={"name": "Loop"}),
         "normed": experiment("Normed"),

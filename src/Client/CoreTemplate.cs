@@ -20,7 +20,7 @@ internal sealed record CoreTemplate(string Name, string ClassName, string Option
             ["rounds: 40", "local: { steps: 5, batch_size: 16, learning_rate: 0.1, clip_norm: 10 }", Sampling]),
         new("dfedsam", "DFedSAM", "rho: 0.01", ["rounds: 40", LocalSteps, "topology: { kind: ring }"]),
         new(
-            "onebit_adam", "OneBitAdam", "warmup_rounds: 20, epsilon: 0.001",
+            "onebit_adam", "OneBitAdam", "warmup_rounds: 20",
             ["rounds: 100", "local: { steps: 1, batch_size: 16, learning_rate: 0.003 }"],
             "compression: { up: { kind: sign, scale: l2 } }"),
         new(

@@ -7,6 +7,9 @@ internal static class AlgorithmFacts
 
     public static bool IsPlugIn(AlgorithmEntry entry) => entry.Implementation.Assembly != typeof(AlgorithmEntry).Assembly;
 
+    /// <summary>Whether a plug-in aggregates with its own code. Only a Python class can inherit that of FedAvg.</summary>
+    public static bool HasOwnServer(AlgorithmEntry entry) => IsPlugIn(entry) && !entry.PythonFeatures.Contains("inherited server");
+
     /// <summary>The rounds after which messages have other lengths for all participants; null where there is no such round.</summary>
     public static int? WarmUp(Experiment experiment) => EntryOf(experiment).WarmUpOption is { } option
         ? experiment.Algorithm.Options.Integer(option)

@@ -30,14 +30,11 @@ public sealed record AggregationSection(string Kind, int Bucketing, OptionValues
 
 /// <summary>The <c>attack</c> section: Byzantine clients and their attack.</summary>
 /// <param name="Kind">The kind, <c>sign_flip</c> for example.</param>
-/// <param name="Clients">IDs of the attackers, or null for the first <paramref name="Count"/> clients.</param>
+/// <param name="Clients">IDs of the attackers, or null to draw <paramref name="Count"/> clients from the seed.</param>
 /// <param name="Count">Number of attackers, if <paramref name="Clients"/> is null.</param>
 /// <param name="Options">The options of the kind, defaults filled in.</param>
 public sealed record AttackSection(string Kind, ValueList<int>? Clients, int? Count, OptionValues Options)
 {
-    /// <summary>The attackers, 0-based.</summary>
-    public IReadOnlyList<int> Attackers => Clients is null ? [.. Enumerable.Range(0, Count!.Value)] : [.. Clients];
-
     /// <summary>Validates the attackers against the number of simulated clients. Returns the key and the error, or null.</summary>
     internal static (string Key, string Problem)? FaultOf(IReadOnlyList<int>? clients, long? count, long simulated)
     {

@@ -19,12 +19,11 @@ internal static class TopologyKeys
     }
 
     /// <summary>Creates the graph, and places the clients on it.</summary>
-    /// <param name="byDefault">The placement if the section has none.</param>
     /// <exception cref="InputException">There is no such graph, or it does not take the placement.</exception>
-    public static MixingSchedule CreateGraph(KindSection section, Catalogue catalogue, Nodes nodes, string byDefault = NodePlacement.Index)
+    public static MixingSchedule CreateGraph(KindSection section, Catalogue catalogue, Nodes nodes)
     {
         var kind = catalogue.Topologies.Named(section.Kind);
-        var placement = FindPlacement(section, catalogue) ?? byDefault;
+        var placement = FindPlacement(section, catalogue) ?? NodePlacement.Index;
         if (placement is not (NodePlacement.Index or NodePlacement.Random) && kind.PythonFeatures.Contains("graphs(label_counts)"))
         {
             throw new InputException(

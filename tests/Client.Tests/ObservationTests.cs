@@ -9,8 +9,6 @@ public sealed class ObservationTests : IDisposable
     [
         "The final test accuracy, 11.1 %, is no better than always predicting the most frequent class (12.0 %). "
             + "Try more rounds, or a different local.learning_rate.",
-        "Only uploads are compressed, and downloads from the server account for 98.2 % of all bytes. "
-            + "Set compression.down to reduce them.",
     ];
 
     private readonly TempFolder _folder = new();
@@ -22,10 +20,10 @@ public sealed class ObservationTests : IDisposable
     {
         var output = await RunAsync();
 
-        Assert.Contains($"\n- {_sentences[0]}\n- {_sentences[1]}\n\nrun directory: ", output);
+        Assert.Contains($"\n- {_sentences[0]}\n\nrun directory: ", output);
         var directory = output.Split("run directory: ")[1].Split('\n')[0];
         Assert.Equal(_sentences, Manifest.Read(Path.Combine(directory, "manifest.json")).Observations);
-        Assert.Contains($"<li data-severity=\"warning\">{_sentences[0]}</li>\n<li>{_sentences[1]}</li>\n</ul>", await File.ReadAllTextAsync(Path.Combine(directory, "report.html")));
+        Assert.Contains($"<li data-severity=\"warning\">{_sentences[0]}</li>\n</ul>", await File.ReadAllTextAsync(Path.Combine(directory, "report.html")));
     }
 
     [Fact]
@@ -37,7 +35,7 @@ public sealed class ObservationTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_WithQuiet_IsSilent() => Assert.DoesNotContain("compressed", await RunAsync("--quiet"));
+    public async Task Run_WithQuiet_IsSilent() => Assert.DoesNotContain("no better", await RunAsync("--quiet"));
 
     private async Task<string> RunAsync(params string[] options)
     {

@@ -11,8 +11,17 @@ internal static class TestSubmission
             Release = BuildIdentity.Version,
         };
 
-        // Without a resolved file, the experiment counts as one that lacks its corrections. Other experiments are not loaded, because some are meant to fail there.
-        var mayBeCorrected = experiment is { Attack: not null } or { Compression.Up.ErrorFeedback: true } or { Schedule.Staleness.Kind: not "none" };
-        return mayBeCorrected ? submission with { Resolved = ExperimentSetup.Load(experiment).File.Text } : submission;
+        // Without a resolved file, the experiment counts as one that lacks its corrections and keeps the earlier defaults.
+        var needsResolvedFile = experiment.Compression.Up.ErrorFeedback || experiment.Schedule is { Staleness.Kind: not "none" }
+            || DefaultChange.All.Any(change => change.Matters(experiment));
+        try
+        {
+            return needsResolvedFile ? submission with { Resolved = ExperimentSetup.Load(experiment).File.Text } : submission;
+        }
+        catch (InputException)
+        {
+            // Some experiments are meant to fail on the silo.
+            return submission;
+        }
     }
 }

@@ -7,7 +7,7 @@ rounds between its past participations. That estimates the inverse of its partic
 This class equals the built-in fedau. To disable the cut-off, set it to the number of rounds.
 """
 
-from typing import Any
+from typing import Any, Optional
 
 from torch import Tensor
 
@@ -15,8 +15,8 @@ import starling
 
 
 class FedAU(starling.Algorithm):
-    interval_cutoff: int = 50               # K
-    server_learning_rate: float = 1.0       # η_g
+    interval_cutoff: int = 50                       # K
+    server_learning_rate: Optional[float] = None    # η_g
 
     device_tensors = True       # in a run on a GPU, create your own tensors with device=x.device
 
@@ -40,4 +40,7 @@ class FedAU(starling.Algorithm):
     # update is the mean over the participants, but FedAU divides their sum by the number N of all clients.
     def server(self, t: starling.Round, x: Tensor, *, update: Tensor) -> dict[str, Tensor]:
         share = t.participants / t.clients
-        return dict(x=x + self.server_learning_rate * share * update)       # x ← x + η_g (1/N) Σ ω_i Δ_i
+
+        # With the cut-off, a client counts with 1 − (1 − p)^K of its weight. The default of η_g makes up for that.
+        rate = self.server_learning_rate or round(1 / (1 - (1 - t.participation_rate) ** self.interval_cutoff))
+        return dict(x=x + rate * share * update)        # x ← x + η_g (1/N) Σ ω_i Δ_i

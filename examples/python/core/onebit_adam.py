@@ -25,7 +25,7 @@ class OneBitAdam(starling.Algorithm):
     warmup_rounds: int          # T_w
     beta1: float = 0.9          # β₁
     beta2: float = 0.999        # β₂
-    epsilon: float = 1e-8       # ε; ReLU networks need a larger one, such as 0.001
+    epsilon: float = 1e-4       # ε; ReLU networks diverge with the paper's 1e-8
 
     feeds_error_back = True     # so compression.up.error_feedback does not add the error a second time
     device_tensors = True       # in a run on a GPU, create your own tensors with device=x.device

@@ -115,6 +115,9 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether clients keep the state of <c>local.optimizer</c> between rounds by default.</summary>
     internal bool KeepsOptimizer { get; init; }
 
+    /// <summary>Whether <c>local.weight_decay</c> shrinks the parameters, and is not added to the gradient.</summary>
+    internal bool DecouplesDecay { get; init; }
+
     /// <summary>The value of <c>model.kind</c> that the algorithm requires, or null for any model.</summary>
     public string? NeedsModel { get; init; }
 

@@ -104,8 +104,15 @@ internal static class AlgorithmTraits
             v.Forbid($"{name} sends uncompressed messages or has built-in compression; remove this key", "compression.up");
         if (entry.Compression != CompressionUse.Optional)
             v.Forbid($"{name} does not support a compressor in this direction; remove this key", "compression.down");
-        if (entry.Compression == CompressionUse.Own)
-            v.Forbid($"{name} has built-in error feedback; use false", "compression.up.error_feedback");
+        if (entry.Compression != CompressionUse.Own)
+            return;
+        v.Forbid($"{name} has built-in error feedback; use false", "compression.up.error_feedback");
+        if (!v.IsGiven("compression.up.kind") && AlgorithmCatalogue.All.Contains(entry))
+        {
+            v.Reject(
+                "compression.up",
+                $"missing; {name} needs a compressor, such as {{ kind: top_k, fraction: 0.1 }}, or {{ kind: none }} to compress nothing");
+        }
     }
 
     private static void CheckTime(Validation v, AlgorithmEntry entry, string name)

@@ -8,11 +8,13 @@ namespace Starling.Algorithms.Compression;
 /// 4 + ⌈d(1 + ⌈log₂(s + 1)⌉)/8⌉ bytes.
 /// </summary>
 /// <param name="levels">Levels s, 1 to 2²⁰.</param>
-internal sealed class Qsgd(int levels) : ICompressor
+/// <param name="contracts">Whether v̂ is divided by 1 + ω, where ω = min(d/s², √d/s) bounds its relative variance.</param>
+internal sealed class Qsgd(int levels, bool contracts = false) : ICompressor
 {
     public static Kind<ICompressor, ParameterLayout> Kind { get; } = new(
         "qsgd",
-        "QSGD quantization: stochastic rounding to evenly spaced fractions of the norm.",
+        "QSGD quantization: stochastic rounding to evenly spaced fractions of the norm. Where its error is fed back, the result is "
+            + "divided by 1 + min(d/s², √d/s) for s levels, so that the error shrinks.",
         [Option.Count("levels", 16, "Number of quantization levels.") with { Max = 1 << 20 }],
         (o, _) => new Qsgd(o.Integer("levels")));
 
@@ -28,13 +30,20 @@ internal sealed class Qsgd(int levels) : ICompressor
         var level = StochasticRounding.Round(perUnit * u.Abs(), key.Stream(Purpose.Compression));
         var most = level.ZerosLike().Affine(1, -levels);
         level = -Vector.Max(-level, most);                              // rounding of s|v|/‖v‖ must not lead past s
+        if (contracts)
+            norm = (float)(norm / (1 + BoundVariance(u.Length)));
         var value = (u.Sign(QsgdEncoding.Unit(norm, levels)) * level).Affine(1, 0);
         return new(value, new QsgdEncoding(levels, norm));
     }
 
     public IEncoding Encoding(int dim, RandomKey key) => new QsgdEncoding(levels);
 
-    public double Contraction(int dim) => Math.Max(0, 1 - Math.Min(dim / ((double)levels * levels), Math.Sqrt(dim) / levels));
+    public double Contraction(int dim) => contracts ? 1 / (1 + BoundVariance(dim)) : Math.Max(0, 1 - BoundVariance(dim));
+
+    /// <summary>Returns the variant for error feedback, whose error is smaller than the vector on average.</summary>
+    public Qsgd ToContraction() => new(levels, contracts: true);
+
+    private double BoundVariance(int dim) => Math.Min(dim / ((double)levels * levels), Math.Sqrt(dim) / levels);
 }
 
 /// <summary>

@@ -15,16 +15,17 @@ internal sealed class RandK(int k, bool unbiased = false, IReadOnlyList<KeptPart
         "Random-k sparsification: keeps k coordinates, sampled with a shared seed.",
         [
             .. Kept.Options,
-            Option.Flag("unbiased", false, "Whether the kept coordinates are multiplied by d/k, which makes the compressor unbiased.") with
+            new("unbiased", OptionKind.Boolean, "Whether the kept coordinates are multiplied by d/k, which makes the compressor unbiased.")
             {
+                DefaultText = "true for uploads, unless the error is fed back or the algorithm keeps track of them",
                 IsLater = true,
-                Traits = [Trait.ContractiveCompression.RuledOut("scales by d/k, which makes the error grow").WithRemedy("use false")],
+                Validate = CheckScale,
             },
         ],
         (o, model) =>
         {
             var (k, tensors) = Kept.Count(o, model, "rand_k");
-            return new RandK(k, o.Flag("unbiased"), tensors);
+            return new RandK(k, o["unbiased"] is true, tensors);
         })
     {
         ExactlyOne = Kept.ExactlyOne,
@@ -46,6 +47,12 @@ internal sealed class RandK(int k, bool unbiased = false, IReadOnlyList<KeptPart
     public IEncoding Encoding(int dim, RandomKey key) => EncodingOf(Draw(dim, key));
 
     public double Contraction(int dim) => Parts(dim).Min(part => unbiased ? Math.Max(0, 2 - part.Scale) : part.Share);
+
+    private static void CheckScale(Validation v)
+    {
+        if (v.Get<bool>(v.Component.Key))
+            v.Declare(Trait.ContractiveCompression.RuledOut("scales by d/k, which makes the error grow").WithRemedy("use false"));
+    }
 
     private static SampledEncoding EncodingOf((KeptPart Part, int[] Indices)[] drawn) =>
         new([.. drawn.SelectMany(part => part.Indices)]);

@@ -18,6 +18,9 @@ public sealed record Problem(Vector X0, ParameterLayout Layout, int Clients, Sur
     /// </summary>
     public double? SamplingRate { get; init; }
 
+    /// <summary>The mean share of clients per round, above 0. It is the same for all seeds, and 1 if it is not known.</summary>
+    internal double ParticipationRate { get; init; } = 1;
+
     /// <summary>Whether some clients have data of their own, so that the server's privacy noise must be secret.</summary>
     internal bool HasRealClients { get; init; }
 

@@ -94,7 +94,7 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
             "The update of the error e_i uses the previous value of h_i and is not scaled by η.",
             "The stronger the compression, the smaller η must be. When one coordinate in ten is kept, η = 0.3 diverges even without "
                 + "gradient noise.",
-            "δ is k/d if `top_k` or `rand_k` keeps k of the d values, and max(0, 1 − min(d/s², √d/s)) for `qsgd` with s levels. For "
+            "δ is k/d if `top_k` or `rand_k` keeps k of the d values, and 1/(1 + min(d/s², √d/s)) for `qsgd` with s levels. For "
                 + "`sign`, it is 1/d with the L1 scale and otherwise 0.",
         ],
     };

@@ -121,7 +121,7 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
     public static AlgorithmEntry Entry { get; } = new(
         "onebit_adam", "1-bit Adam", "Tang et al., ICML 2021", AlgorithmKind.OneStep, CompressionUse.None,
         [
-            .. AdamRule.Options,
+            .. AdamRule.Options.Select(option => option.Name == "epsilon" ? option with { Default = 1e-4 } : option),
             Option.Count(
                 "warmup_rounds", null,
                 "Number T_w of uncompressed warm-up steps before the second moment v is frozen. 15 to 25 % of all rounds is typical.") with
@@ -148,6 +148,7 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
     {
         NeedsFullParticipation = true,
         NeedsRounds = true,
+        DecouplesDecay = true,
         WarmUpOption = "warmup_rounds",
         Traits = [Trait.SecureSum.RuledOut("compresses updates")],
         AllReduce = new(o => o.Integer("warmup_rounds"), CompressedAllReduce.CreateSteps),
@@ -173,8 +174,8 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
                 + "scales.",
             "`warmup_rounds` counts the uncompressed rounds. DeepSpeed's `freeze_step` equals `warmup_rounds` + 1.",
             "Parameters whose gradient is always 0 keep v = 0, and compression noise leaks into them. Use `frozen_mask` to prevent this.",
-            "ReLU networks need a larger `epsilon`, such as 0.001. The weights of a unit that is inactive during the warm-up also keep "
-                + "v = 0, and `zero_inputs` does not cover them. With the default, such a run can diverge a few rounds after the warm-up.",
+            "The default of `epsilon` is larger than the paper's. The weights of a ReLU unit that is inactive during the warm-up also keep "
+                + "v = 0, so they take steps of γm/ε afterwards. For the paper's value, set `epsilon: 1e-8`.",
         ],
     };
 }

@@ -61,7 +61,6 @@ internal static class Topics
     public const string EarlierRelease = "earlier_release";
     public const string EarlierVersion = "earlier_version";
     public const string MissedUpdates = "missed_updates";
-    public const string NoEffect = "no_effect";
     public const string OtherBuild = "other_build";
     public const string Overrides = "overrides";
     public const string PlugIn = "plug_in";

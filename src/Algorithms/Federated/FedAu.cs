@@ -36,6 +36,11 @@ internal sealed class FedAu(int? cutoff, double serverRate)
 
     public Vector Model(ModelState server) => server.X;
 
+    /// <summary>Returns η_g. Its default makes up for the cut-off, with which a client counts with 1 − (1 − p)^K of its share.</summary>
+    /// <param name="p">The mean share of clients per round, above 0.</param>
+    internal static double ChooseRate(OptionValues options, double p) => options.NumberOrNull("server_learning_rate")
+        ?? (options.IntegerOrNull("interval_cutoff") is { } k && p < 1 ? Math.Round(1 / (1 - PortableMath.Pow(1 - p, k))) : 1);
+
     /// <summary>Returns the number of completed intervals M and their mean length ω at the start of a round.</summary>
     private (int Count, double Mean) Intervals(Client state, int round)
     {
@@ -58,9 +63,12 @@ internal sealed class FedAu(int? cutoff, double serverRate)
                 "Cut-off K: after K rounds of absence, an interval of length K is recorded and a new one starts, so no weight exceeds K. "
                     + "null disables the cut-off.")
                 with { Nullable = true },
-            Option.ServerRate(1),
+            Option.ServerRate(1) with
+            {
+                Default = null, DefaultText = "1, or more for rare clients",
+            },
         ],
-        (o, s) => FederatedRuntime.Of(new FedAu(o.IntegerOrNull("interval_cutoff"), o.Number("server_learning_rate")), s))
+        (o, s) => FederatedRuntime.Of(new FedAu(o.IntegerOrNull("interval_cutoff"), ChooseRate(o, s.Problem.ParticipationRate)), s))
     {
         TakesOptimizer = true,
         Objective = GlobalObjective.Clients,
@@ -79,8 +87,10 @@ internal sealed class FedAu(int? cutoff, double serverRate)
                 + "current round.",
             "A client that participates for the first time has ω_i = 1, or ω_i = K if it has missed at least K rounds.",
             "The sum is divided by the total number of clients N, not by the number of participants.",
-            "A weight is at most K, so a client with the probability p counts with 1 − (1 − p)^K of its share. If clients are much rarer "
-                + "than once in K rounds, the steps become tiny, and a finding suggests a larger `server_learning_rate`.",
+            "A weight is at most K, so a client with the probability p counts with 1 − (1 − p)^K of its share. The default of "
+                + "`server_learning_rate` makes up for that: it is 1/(1 − (1 − p)^K) for the mean p, rounded. That is 1, as in the "
+                + "paper's algorithm, unless clients are rarer than about once in K rounds. For steps "
+                + "without this factor, set `server_learning_rate: 1`.",
         ],
     };
 }

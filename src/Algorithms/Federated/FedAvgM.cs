@@ -28,7 +28,13 @@ internal sealed class FedAvgM(double serverRate, double beta, Weighting weightin
         Messages = "down 4d, up 4d",
         Evidence = Evidence.Identity | Evidence.Algebra,
         Verified = "Identity: with `beta1: 0`, it equals FedAvg. Algebra: two rounds match values that were computed by hand",
-        Details = ["Unlike in `fedadam`, the new update is not multiplied by 1 − β₁."],
+        Details =
+        [
+            "Unlike in `fedadam`, the new update is not multiplied by 1 − β₁. The defaults of `server_learning_rate` and `weighting` are "
+                + "those of FedAvg, as in the paper.",
+            "With the default staleness weight of an asynchronous or buffered schedule, `server_learning_rate` defaults to 1 − β₁, because "
+                + "the momentum of stale updates overshoots otherwise.",
+        ],
     };
 
     public Server Init(Problem problem) => new(problem.X0, problem.X0.ZerosLike());

@@ -13,6 +13,9 @@ namespace Starling.Algorithms.Federated;
 internal sealed class FedSpeed(double lambda, double rho, double alpha, DualAverage dual, DualClip clip)
     : IFederatedAlgorithm<FedDyn.Server, FedDyn.Client, ModelMessage, DeltaMessage, WeightedSum>
 {
+    /// <summary>The default λ with stale updates.</summary>
+    internal const double StaleLambda = 1;
+
     private readonly FedDyn _fedDyn = new(1 / lambda);
     private readonly Sam _sam = new(rho);
 
@@ -108,6 +111,8 @@ internal sealed class FedSpeed(double lambda, double rho, double alpha, DualAver
                 + "participation.",
             "`local.clip_norm` clips g̃ before the proximal term is added. With `clip: official`, it clips g̃ + (h_i − x)/λ as the "
                 + "authors' code does, and the rest of the proximal term is added afterwards.",
+            "With the default staleness weight of an asynchronous or buffered schedule, `lambda` defaults to 1, because the dual variables "
+                + "of stale updates oscillate with a weaker proximal term.",
         ],
     };
 }

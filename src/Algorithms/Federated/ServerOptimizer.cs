@@ -15,7 +15,7 @@ internal sealed class ServerOptimizer(Optimizer optimizer, RateSchedule rate, We
         [
             Option.Positive("server_learning_rate", null, "Server learning rate η_g.") with
             {
-                Required = false, DefaultText = "1 for sgd, dog and prodigy, otherwise 0.1",
+                Required = false, DefaultText = "1 for sgd, its variants with momentum, dog and prodigy; otherwise 0.1",
             },
             Optimizer.Key with { Example = "{ kind: adam }" },
             RateSchedule.Key,
@@ -77,11 +77,19 @@ internal sealed class ServerOptimizer(Optimizer optimizer, RateSchedule rate, We
             yield return StateValue.Of("second_moment", v);
     }
 
+    /// <summary>Whether the optimiser is SGD with some form of momentum.</summary>
+    internal static bool HasSgdMomentum(OptionValues options) =>
+        options.Section("optimizer")!.Text("kind") is "momentum" or "nesterov" or OptimizerRules.ServerOnly;
+
+    /// <summary>Returns the default η_g. Optimisers that normalise their step need a smaller one.</summary>
+    internal static double ChooseDefaultRate(OptionValues options) =>
+        HasSgdMomentum(options) || options.Section("optimizer")!.Text("kind") is "sgd" or "dog" or "prodigy" ? 1 : 0.1;
+
     private static FederatedRuntime Create(OptionValues options, RuntimeSettings settings)
     {
         var (section, problem) = (options.Section("optimizer")!, settings.Problem);
         var optimizer = new Optimizer(section, problem.Layout);
-        var eta = options.NumberOrNull("server_learning_rate") ?? (section.Text("kind") is "sgd" or "dog" or "prodigy" ? 1 : 0.1);
+        var eta = options.NumberOrNull("server_learning_rate") ?? ChooseDefaultRate(options);
         var schedule = RateSchedule.Create(options.Section("schedule")!, new(eta, problem.Rounds, optimizer.HasMomentum));
         return FederatedRuntime.Of(new ServerOptimizer(optimizer, schedule, options.Choice<Weighting>("weighting")), settings);
     }

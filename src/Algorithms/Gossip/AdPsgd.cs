@@ -35,7 +35,7 @@ internal sealed class AdPsgd : IGossipAlgorithm<AdPsgd.Node, NodeMessage>
         Details =
         [
             "Nodes do not synchronise. A node's k-th step uses the batch, learning rate and decay of round k, regardless of the other "
-                + "nodes' progress.",
+                + "nodes' progress. The `total` of a learning-rate schedule therefore defaults to a node's expected number of steps.",
             "Without `devices`, every node has a Poisson clock with a mean rate of one tick per second, and `simulated_seconds` reports "
                 + "the time on these clocks. With `devices`, an event lasts for the node's computation and the slower of the two messages. "
                 + "The other node does not wait.",

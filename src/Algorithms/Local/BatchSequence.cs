@@ -74,8 +74,10 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
 
     private Batch Next(int size)
     {
-        if (_order.Length == 0 || _position == ctx.Options.EpochLength(samples))
-            StartOrder();
+        if (_order.Length == 0)
+            StartOrder(ctx.Options.FindFirstBatch(samples) * size);
+        else if (_position == ctx.Options.EpochLength(samples))
+            StartOrder(position: 0);
         // Drawn batch by batch: of many samples and in few steps, only those that are seen ask for random numbers.
         var batch = new Batch(_order, _position, Math.Min(size, samples - _position));
         if (_sampler is not null)
@@ -108,12 +110,12 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
         _order = _order.Length > 0 ? _order : OrderPool.Rent(samples);
     }
 
-    private void StartOrder()
+    private void StartOrder(int position)
     {
         Begin();
         for (var i = 0; i < samples; i++)
             _order[i] = i;
-        _position = 0;
+        _position = position;
     }
 }
 

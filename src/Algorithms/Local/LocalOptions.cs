@@ -72,14 +72,14 @@ public sealed record LocalOptions
     /// <summary>Whether an epoch's last batch is left out if it has one sample, of which BatchNorm cannot compute statistics.</summary>
     internal bool DropsSingleSample { get; init; }
 
+    /// <summary>The rounds before the one that <see cref="ForClient"/> was called for. It is 0 with shuffling.</summary>
+    internal int EarlierRounds { get; init; }
+
+    /// <summary>Whether a client can see another number of samples in each round.</summary>
+    internal bool VariesByRound => this is { PartialWork: not null } or { Shuffle: false, Steps: not null };
+
     /// <summary>Whether clients keep what their solver has gathered between their rounds.</summary>
     internal bool KeepsState => Optimizer?["keep_state"] is true || Privacy?["error_clip"] is not null;
-
-    /// <summary>The options with <c>optimizer.keep_state</c>, where there is an optimiser.</summary>
-    internal LocalOptions Keeping() => Optimizer is null ? this : this with
-    {
-        Optimizer = new(Optimizer.Select(option => option.Name == "keep_state" ? (option.Name, true) : option)),
-    };
 
     /// <summary>What <see cref="Curriculum"/> makes for the clients of a run.</summary>
     internal Curriculum? Lessons { get; init; }
@@ -117,10 +117,11 @@ public sealed record LocalOptions
     /// <remarks>A server that recomputes a client's steps needs this. <see cref="LocalContext.Options"/> is already the result.</remarks>
     public LocalOptions ForClient(ulong seed, int round, int client)
     {
+        var options = Shuffle ? this : this with { EarlierRounds = round - 1 };
         if (PartialWork is null)
-            return this;
+            return options;
         var count = WorkDraw.DrawCount(PartialWork, Steps ?? Epochs!.Value, seed, round, client);
-        return Steps is null ? this with { Epochs = count, PartialWork = null } : this with { Steps = count, PartialWork = null };
+        return Steps is null ? options with { Epochs = count, PartialWork = null } : options with { Steps = count, PartialWork = null };
     }
 
     /// <summary>η_t, formed in double; where local steps are counted, that of the first one.</summary>
@@ -138,19 +139,23 @@ public sealed record LocalOptions
     /// <param name="moreSteps">Steps that follow the local ones.</param>
     public long SamplesFor(int samples, int moreSteps = 0)
     {
-        samples = EpochLength(samples);
-        var perEpoch = BatchSize is { } size ? Math.Max(1, (samples + size - 1) / size) : 1;
-        var (whole, rest) = Math.DivRem(StepsFor(samples) + moreSteps, perEpoch);
-        return ((long)whole * samples) + Math.Min(samples, (long)rest * (BatchSize ?? samples));
+        var length = EpochLength(samples);
+        long first = FindFirstBatch(samples);
+        return CountSamples(first + StepsFor(samples) + moreSteps) - CountSamples(first);
+
+        long CountSamples(long batches)
+        {
+            var (whole, rest) = Math.DivRem(batches, Math.Max(1, CountBatches(samples)));
+            return (whole * length) + Math.Min(length, rest * (BatchSize ?? length));
+        }
     }
 
     /// <summary>The number of local steps K of a client with so many samples.</summary>
     /// <param name="samples">Number of local samples n_i.</param>
-    public int StepsFor(int samples)
-    {
-        var perEpoch = BatchSize is { } size ? (EpochLength(samples) + size - 1) / size : 1;
-        return Steps ?? (Epochs!.Value * perEpoch);
-    }
+    public int StepsFor(int samples) => Steps ?? (Epochs!.Value * CountBatches(samples));
+
+    /// <summary>Returns the batch of an epoch at which a round starts. Without shuffling, it follows those of the earlier rounds.</summary>
+    internal int FindFirstBatch(int samples) => (int)((long)EarlierRounds * (Steps ?? 0) % Math.Max(1, CountBatches(samples)));
 
     /// <summary>The number of samples that one epoch uses of a client's n_i.</summary>
     internal int EpochLength(int samples)
@@ -166,4 +171,6 @@ public sealed record LocalOptions
     /// <param name="steps">Number of local steps K.</param>
     internal double LengthOf(int steps) =>
         (steps - (Momentum * (1 - PortableMath.Pow(Momentum, steps)) / (1 - Momentum))) / (1 - Momentum);
+
+    private int CountBatches(int samples) => BatchSize is { } size ? (EpochLength(samples) + size - 1) / size : 1;
 }

@@ -75,6 +75,9 @@ internal sealed class Optimizer
     /// <summary>Whether the rule has a momentum, which a schedule may move.</summary>
     public bool HasMomentum => _rule.Momentum is not null;
 
+    /// <summary>Whether weight decay shrinks the parameters, and is not added to the gradient.</summary>
+    public bool DecouplesDecay => _rule.IsDecoupled;
+
     /// <summary>The momentum of a rule that has one, where no schedule moves it.</summary>
     public double Momentum => _rule.Momentum ?? 0;
 

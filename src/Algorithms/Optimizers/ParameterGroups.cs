@@ -25,6 +25,8 @@ internal sealed class ParameterGroups
         ]),
     };
 
+    public bool HasDecay => _segments.Any(segment => segment.WeightDecay != 0);
+
     /// <summary>Creates the groups for the tensors of a vector.</summary>
     /// <param name="layout">The tensors.</param>
     /// <param name="groups">The group of each tensor that has one, by name.</param>

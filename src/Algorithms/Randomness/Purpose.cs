@@ -143,4 +143,7 @@ public enum Purpose
 
     /// <summary>Which client gets which shard with <c>data.order: random</c>.</summary>
     DataOrder = 57,
+
+    /// <summary>Which clients attack with <c>attack.count</c>.</summary>
+    Attackers = 58,
 }

@@ -12,7 +12,7 @@ internal static class NodePlacement
             + "(clustered, mixed), or in the order of falling or rising degree (hubs, leaves).")
     {
         Words = [Index, Random, Clustered, Mixed, Hubs, Leaves],
-        DefaultText = "index, or random if the data would coincide with the graph",
+        DefaultText = Index,
         IsLater = true,
         Validate = Validate,
     };

@@ -148,6 +148,7 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
         plan.Time,
         KernelSignature = setup.Kernels,
         Privacy = setup.Privacy?.Manifest(setup.Experiment.Rounds),
-        Notes = setup.PlanNotes,
+        Settings = DerivedValues.ListAll(setup.File.Text),
+        setup.Notes,
     };
 }

@@ -35,7 +35,7 @@ internal static class CompatibilityPage
         ("Sampling", ["participation={ kind: bernoulli, probability: 0.5 }"]),
         ("Selection by loss", ["participation={ kind: power-of-choice, count: 4 }"]),
         ("Dropouts", [Devices, "schedule.drop_out=0.1"]),
-        ("Async", [Devices, "schedule={ kind: asynchronous }"]),
+        ("Async", [Devices, "schedule.staleness={ kind: none }", "schedule.kind=asynchronous"]),
         ("Uplink compression", ["compression.up={ kind: top_k, fraction: 0.1 }"]),
         ("Downlink compression", ["compression.down={ kind: top_k, fraction: 0.1 }"]),
         ("Label flipping", ["attack={ kind: label_flip, count: 1 }"]),
@@ -47,7 +47,7 @@ internal static class CompatibilityPage
         ("All-reduce", [
             "devices={ kind: constant, per_sample: 1ms }", "network={ kind: constant, up: 1Gbit, down: 1Gbit }", "network.all_reduce=ring",
         ]),
-        ("Local optimiser", ["local.optimizer={ kind: adam }"]),
+        ("Local optimiser", ["local.optimizer={ kind: adam, keep_state: false }"]),
         ("Curriculum", ["local.curriculum={ order: easy_first }"]),
         ("Adversarial training", ["local.adversarial={ radius: 0.1 }"]),
     ];
@@ -74,7 +74,7 @@ internal static class CompatibilityPage
     private static bool IsAccepted(Catalogue catalogue, AlgorithmEntry entry, string[] feature, RecentSource data)
     {
         List<string> sets = [.. AlgorithmPages.Sets(entry), .. feature];
-        if (entry.Options.Any(option => option.Name == "weighting" && option.Words.Contains("uniform")))
+        if (DerivedDefaults.CanWeighEqually(entry))
             sets.Add("algorithm.weighting=uniform");
         try
         {

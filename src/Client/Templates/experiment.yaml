@@ -23,7 +23,6 @@ data:
     alpha: 0.3                # a smaller alpha gives each client fewer classes
   # partition: { kind: iid }
   # partition: { kind: pathological, classes_per_client: 2 }
-  # order: random             # shuffles the shards of pathological
 
 # For images of at least 28x28 pixels, you can use lenet5, cnn or resnet18-gn.
 model:

@@ -7,7 +7,13 @@ internal sealed class ExperimentFacts
 {
     private static readonly ConditionalWeakTable<Experiment, ExperimentFacts> _known = [];
 
-    private ExperimentFacts(Experiment experiment) => AddSection(ExperimentSchema.Root(experiment.Catalogue), experiment, "");
+    private ExperimentFacts(Experiment experiment)
+    {
+        // The earlier default of this key is the number of rounds.
+        if (experiment.KeepsDefault(DerivedDefaults.Total))
+            KeyDependingOnRounds = DerivedDefaults.Total;
+        AddSection(ExperimentSchema.Root(experiment.Catalogue), experiment, "");
+    }
 
     /// <summary>The dotted keys that differ from their defaults, and each chosen kind as <c>key=name</c>.</summary>
     public HashSet<string> Keys { get; } = [];

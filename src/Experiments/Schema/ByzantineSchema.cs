@@ -6,7 +6,7 @@ internal static class ByzantineSchema
     private static readonly Option[] Attackers =
     [
         new("clients", OptionKind.Integers, "IDs of the Byzantine clients.") { Min = 0, DefaultText = "this or `count`" },
-        Option.Count("count", null, "Number of Byzantine clients; the first clients are chosen.") with
+        Option.Count("count", null, "Number of Byzantine clients, which are drawn from the seed.") with
         {
             Required = false, DefaultText = "this or `clients`",
         },

@@ -51,7 +51,10 @@ internal static class LocalSchema
             "drop_last", false,
             "Whether an epoch's last batch is left out if it is shorter. With steps, a client that has less than one batch uses all its "
                 + "samples in each step.") with { IsLater = true },
-        Option.Flag("shuffle", true, "Whether each epoch has a new random order; false: file order.") with { IsLater = true },
+        Option.Flag(
+            "shuffle", true,
+            "Whether each epoch has a new random order. With false, batches are in file order, and steps continue where those of the "
+                + "previous round ended.") with { IsLater = true },
         WorkDraw.Key,
     ])
     {

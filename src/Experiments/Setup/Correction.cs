@@ -6,6 +6,8 @@ namespace Starling.Experiments.Setup;
 /// <param name="Affects">Whether it matters to an experiment.</param>
 internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool> Affects)
 {
+    public const string ContinuedBatches = "continued-batches", ContractiveQsgd = "contractive-qsgd";
+
     // The key model.python_semantics marks this correction, so no resolved file lists its name.
     private static readonly Correction _moduleSemantics = new(
         "python-semantics",
@@ -87,15 +89,28 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
         new("loss-sampling",
             "data.loss_samples: the samples are taken at a fixed stride, so train_loss is biased if the data is sorted by class",
             setup => setup.Architecture.Task is not { HasLoss: false } && setup.Data.OmitsLossSamples),
-        new("shuffled-nodes",
-            "topology: a client's place in the graph and its data both follow from its index, so they coincide with every seed",
-            setup => ClientOrder.AreNodesConfounded(setup.Experiment)),
+        CreateMark("shuffled-nodes", experiment => experiment.KeepsDefault(NodePlacement.Key)),
         new("complete-rounds",
             "data.external_clients: a round that one of them has not evaluated can be chosen by output.best, or reach stop_at_accuracy",
             RanksRoundsBySites),
         new(PrivacyAccount.SecretNoiseCorrection,
             "data.external_clients: the privacy noise follows from the seed, so it protects only sites that have a privacy rule",
             setup => setup is { Privacy: not null, Problem.HasRealClients: true }),
+        CreateMark("drawn-groups", experiment =>
+            experiment.Data.Groups is not null && ClientOrder.IsDrawnByDefault(experiment)
+            && ClientOrder.FindDataOrder(experiment) is null),
+        CreateMark("drawn-attackers", experiment => experiment.Attack is { Clients: null }),
+        new(ContinuedBatches,
+            "local.shuffle: without shuffling, every round starts at a client's first batch, so the later ones are used less or never",
+            StartsWithinEpochs),
+        new(ContractiveQsgd,
+            "compression: the error of qsgd can exceed the vector and is fed back, which can make training diverge",
+            setup => setup.Runtime.Settings.Down.Compressor is Qsgd
+                || (setup.Runtime.Settings.Up.Compressor is Qsgd && BookkeepingSetup.FeedsUplinkErrorBack(setup.Experiment))),
+        new("decay-gradient",
+            "evaluation.metrics: gradient_norm and sharpness lack the weight decay that training adds to the gradient",
+            setup => setup.Experiment.ListLandscapeMetrics().Intersect([LandscapeMetrics.GradientNorm, LandscapeMetrics.Sharpness]).Any()
+                && ParameterGroupSetup.FindGradientDecay(setup.Experiment, setup.Local, setup.Problem.Layout) is not null),
     ];
 
     /// <summary>The reading by which a resumed run keeps the fault. With none, it continues by today's rule.</summary>
@@ -138,6 +153,19 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
 
     public RunFinding ToFinding() => new(
         Severities.Misleading, Topics.EarlierVersion, $"{Fault}. An earlier version started this run with that fault; start a new run.");
+
+    // It tells two defaults apart for a DefaultChange. A run without it keeps the other default, so it is never missing.
+    private static Correction CreateMark(string name, Func<Experiment, bool> applies) => new(name, "", setup => applies(setup.Experiment));
+
+    // Whether a round may start at another batch than a client's first.
+    private static bool StartsWithinEpochs(RunSetup setup)
+    {
+        var local = setup.Local with { EarlierRounds = 1 };
+        if (local.Shuffle || (local.Steps is null && AlgorithmFacts.PersonalSteps(setup.Experiment) == 0))
+            return false;
+        return setup.ClientsWithData < setup.Clients || local.PartialWork is not null || setup.HasPersonalPart
+            || Enumerable.Range(0, setup.ClientsWithData).Any(client => local.FindFirstBatch(setup.Data.Partition.Count(client)) > 0);
+    }
 
     private static bool RanksRoundsBySites(RunSetup setup)
     {

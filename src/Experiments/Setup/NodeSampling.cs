@@ -13,9 +13,12 @@ internal sealed class NodeSampling(RunSetup setup, int samples)
 
     private int[] Order => field ??= new RandomKey(setup.Seed).Stream(Purpose.NodeSamples).NextPermutation(setup.Data.Test!.Count);
 
-    /// <summary>Returns the sampling for a value of the key, or null if that value has no effect.</summary>
+    /// <summary>Returns the sampling for a value of the key, or null if all samples are used, as by a task's own evaluate.</summary>
     public static NodeSampling? Create(RunSetup setup, int? samples) =>
-        samples is { } count && ExplainNoEffect(setup, count) is null ? new(setup, count) : null;
+        samples is { } count && CountNodes(setup) > 0 && count < setup.Data.Test!.Count
+        && TaskMethods.GetListed(setup.Experiment)?.Contains("evaluate") != true
+            ? new(setup, count)
+            : null;
 
     /// <summary>Returns the number of nodes whose models are evaluated on the test set.</summary>
     public static int CountNodes(RunSetup setup) => AreNodesEvaluated(setup) ? setup.EvaluatedNodes.Length : 0;
@@ -24,17 +27,6 @@ internal sealed class NodeSampling(RunSetup setup, int samples)
     public static bool AreNodesEvaluated(RunSetup setup) =>
         setup is { IsGossip: true, Data.Test.Count: > 0 }
         && setup.Experiment is { HasAccuracy: true } or { Evaluation.PerNode: true, Task: null or { HasLoss: true } };
-
-    /// <summary>Returns why a value of the key has no effect, or null if it has one.</summary>
-    public static string? ExplainNoEffect(RunSetup setup, int samples)
-    {
-        if (CountNodes(setup) == 0)
-            return "this run does not measure mean_node_accuracy";
-        if (TaskMethods.GetListed(setup.Experiment)?.Contains("evaluate") == true)
-            return "the task's own evaluate gets the whole test set";
-        var available = setup.Data.Test!.Count;
-        return samples >= available ? $"there are only {available} test samples" : null;
-    }
 
     /// <summary>Returns a node's rows of the test set, which are the same in every evaluation.</summary>
     public int[] ListRows(int node)

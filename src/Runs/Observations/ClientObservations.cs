@@ -2,24 +2,12 @@ using static Starling.Runs.Formatting.NumberFormat;
 
 namespace Starling.Runs.Observations;
 
-/// <summary>Who took part, and whether nodes agree.</summary>
+/// <summary>Who took part.</summary>
 internal static class ClientObservations
 {
     private const int Listed = 5;
 
-    // Below it, chance alone makes some clients come much more often than others.
-    private const int RoundsEach = 5;
-
-    // Distances scatter by less than a tenth from one part of a run to another.
-    private const double Shrunk = 0.9;
-
-    // Two percentage points: less is within the error of small test sets.
-    private const double Behind = 0.02;
-
     private const double LeastPushWeight = 0.001;
-
-    // With these, updates of clients that come rarely count as much.
-    private static readonly string[] _madeForIt = ["fedau", "mifa"];
 
     /// <summary>The data of some clients were never used.</summary>
     public static Observation NeverTookPart { get; } = new("never_took_part", run =>
@@ -47,39 +35,6 @@ internal static class ClientObservations
                 + (run.Experiment.Schedule is { Kind: "periodic" } ? " Increase schedule.every to give clients more time." : "");
     });
 
-    /// <summary>A fifth of the clients, or fewer, sent half of all updates.</summary>
-    public static Observation FewDidMost { get; } = new("few_did_most", run =>
-    {
-        var places = Places(run);
-        if (places < (long)RoundsEach * run.Clients || _madeForIt.Contains(run.Experiment.Algorithm.Name)
-            || run.Experiment.Algorithm.Options["weighting"] is "inverse_probability")
-            return null;
-
-        // A selection policy prefers some clients on purpose, and a code recovers the gradients of the others.
-        if (run.SelectsByReports || AlgorithmFacts.UsesCoding(run.Experiment))
-            return null;
-        var (few, sent) = (0, 0L);
-        foreach (var rounds in run.Totals.Participants.Select(client => run.Totals.Of(client).Rounds).OrderDescending())
-        {
-            if (2 * sent >= places)
-                break;
-            (few, sent) = (few + 1, sent + rounds);
-        }
-
-        return 5 * few > run.Clients ? null
-            : $"At least half of all updates came from {few} of the {run.Clients} clients, so the model may fit the other clients' data "
-                + "less well. Algorithms such as fedau correct this bias.";
-    });
-
-    /// <summary>The models of nodes do not come closer, and are worse for it.</summary>
-    public static Observation NodesStayApart { get; } = new("nodes_stay_apart", run =>
-        run.Mixing is { IsIsolated: false } && Trend.FromRecords(run.Records, r => r.ConsensusDistance) is { } distance
-        && distance.Last >= Shrunk * distance.Middle
-        && run.Records[^1] is { MeanNodeAccuracy: { } own, TestAccuracy: { } common } && own <= common - Behind
-            ? $"The nodes are not reaching consensus: their mean test accuracy is {Percent(own)}, but their averaged model reaches "
-                + $"{Percent(common)}.{AdviseOnConsensus(run)}"
-            : null);
-
     /// <summary>A push-sum weight became so small that its node's steps were more than a thousand times the learning rate.</summary>
     public static Observation DrainedWeights { get; } = new("drained_weights", run =>
         run.Records.MinBy(r => r.ExtraOf(NetworkColumns.MinPushWeight.Name)) is { } worst
@@ -96,14 +51,6 @@ internal static class ClientObservations
         _ => " Use more rounds, or more participants per round, to reach every client.",
     };
 
-    private static string Closer(TopologyReport graph) => graph switch
-    {
-        { Fixed: false } or { IsDoublyStochastic: false } => " A denser graph improves consensus.",
-        { SpectralGap: > 0.99 } => "",
-        _ => $" A denser graph improves consensus: the spectral gap is {Number(graph.SpectralGap, 2)}, compared with 1 "
-            + "for a complete graph.",
-    };
-
     private static long Places(ObservedRun run) => run.Records.Sum(r => (long)r.Participants);
 
     private static string Names(int[] clients, int of) => clients.Length switch
@@ -112,7 +59,4 @@ internal static class ClientObservations
         <= Listed => $"Clients {string.Join(", ", clients[..^1])} and {clients[^1]}",
         _ => $"{clients.Length} of {of} clients ({string.Join(", ", clients[..Listed])}, …)",
     };
-
-    private static string AdviseOnConsensus(ObservedRun run) =>
-        run.HasFewActiveEdges ? " Let more nodes participate in each round." : Closer(TopologyReport.Of(run.Mixing!));
 }

@@ -36,11 +36,6 @@ internal sealed record Observation(string Name, Func<ObservedRun, string?> In)
         OfOneModelAndTask(LearningObservations.Oscillates),
         OfOneModelAndTask(LearningObservations.StillImproves),
         ClientObservations.EmptyRounds,
-        ClientObservations.FewDidMost,
-        ClientObservations.NodesStayApart,
-        CostObservations.Waiting,
-        CostObservations.Transfers,
-        CostObservations.OneDirectionCompressed,
         CostObservations.GpusWait,
     ];
 

@@ -25,7 +25,9 @@ internal static class PlanRows
         yield return ("samples", $"{samples.Train} for training{range}, {samples.Test} for testing");
         if (setup.TestBed is not null)
             yield return ("test bed", "the server sends each client its training samples; without --server, the clients are simulated");
-        foreach (var note in setup.PlanNotes)
+        if (DerivedValues.ListAll(setup.File.Text) is { Count: > 0 } derived)
+            yield return ("settings", string.Join(", ", derived.Select(key => $"{key.Key}: {DerivedValues.Shorten(key.Value)}")));
+        foreach (var note in setup.Notes)
             yield return ("note", note);
         var backend = BackendOf(setup.Architecture.Path);
         yield return ("parameters", $"{dim:N0} ({NumberFormat.Bytes(4L * dim)}), {backend}");

@@ -57,7 +57,7 @@ internal static class RunPublisher
         if (setup.Time is { TakesAll: false })
             EventsFile.Write(folder, timings, records);
         EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>().TakeLast(1));
-        var observed = ObservedRun.From(folder, setup, records, soFar.Totals) with { Times = soFar.Schedule?.Times, IsRunning = true };
+        var observed = ObservedRun.From(folder, setup, records, soFar.Totals) with { IsRunning = true };
         var timeline = soFar.CreateTimeline(Math.Min(records.Count, TimedRound.MostRounds));
         var submission = silo.Store.Submission(run.Experiment.Id);
         var files = new RunFiles(folder, setup) { Findings = ListFindings(silo.Store, run, submission) };

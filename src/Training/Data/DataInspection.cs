@@ -32,7 +32,7 @@ internal sealed class DataInspection
         _featureNames = data.TableEncoding?.ListFeatures().Select(column => column.Name).ToArray() ?? data.Columns;
         if (Train is { Count: 0 } or { IsText: true } or { Task: not null } || data.IsText)
             return;
-        Findings = [.. RunFinding.CreateAll(Severities.Misleading, "one_class", DescribeSingleClass())];
+        OnlyClass = FindOnlyClass();
         LargeTargets = DescribeLargeTargets();
         if (Train is { Count: < MinSamples, Image: null })
             return;
@@ -41,7 +41,6 @@ internal sealed class DataInspection
         var scale = LargeValues is null ? null : $"data: {LargeValues}, which makes training diverge or stall; {scaleRemedy}.";
         Findings =
         [
-            .. Findings,
             .. RunFinding.CreateAll(Severities.Misleading, "label_leak", DescribeLeaks()),
             .. RunFinding.CreateAll(Severities.Misleading, "repeated_samples", DescribeRepeatedSamples()),
             .. RunFinding.CreateAll(Severities.Misleading, "measured_labels", HasMeasuredLabels ? DescribeMeasuredLabels() : null),
@@ -53,6 +52,9 @@ internal sealed class DataInspection
     }
 
     public IReadOnlyList<RunFinding> Findings { get; } = [];
+
+    /// <summary>The name of the class if all training samples have the same one, and otherwise null.</summary>
+    public string? OnlyClass { get; }
 
     /// <summary>Advice for a regression that fails, if its targets are large; otherwise null.</summary>
     public string? LargeTargets { get; }
@@ -129,12 +131,11 @@ internal sealed class DataInspection
         _featureNames?.Count == Train.Features ? $"column '{_featureNames[feature]}'" : $"feature {feature}";
 
     // One site may well have a single class.
-    private string? DescribeSingleClass()
+    private string? FindOnlyClass()
     {
         if (Train.Classes == 0 || _data.Partition.Clients == 0 || Train.Labels.ContainsAnyExcept(Train.Labels[0]))
             return null;
-        return $"data: there is only one class, {NameClasses(_data, [Train.Labels[0]])}, in the training samples, so the accuracy says "
-            + "nothing. Check the labels.";
+        return NameClasses(_data, [Train.Labels[0]]);
     }
 
     private string? DescribeLeaks()

@@ -25,7 +25,7 @@ public sealed class OneBitAdamTests
     public void Warmup_IsAdamToTheBit(bool correction)
     {
         var settings = Hosts.Dense(Hosts.Steps(1, 0.01) with { WeightDecay = 0.1, ClipNorm = 3, LearningRateDecay = 0.9, BatchSize = 9 });
-        var adam = new FederatedRun("adam", settings, _functions, ("bias_correction", correction));
+        var adam = new FederatedRun("adam", settings, _functions, ("bias_correction", correction), ("epsilon", 1e-4));
         var oneBit = new FederatedRun("onebit_adam", settings, _functions, ("bias_correction", correction), ("warmup_rounds", 12));
         for (var t = 1; t <= 12; t++)
             Assert.Equal(adam.Full(1).X, oneBit.Full(1).X);

@@ -8,7 +8,7 @@ public sealed class AdaptiveServerTests
         { "fedadam", 0.1 * 0.1 / 0.101, 0.1 * 0.19 / (Math.Sqrt(0.0199) + 0.001) },         // v = 0.01, 0.0199
         { "fedyogi", 0.1 * 0.1 / 0.101, 0.1 * 0.19 / (Math.Sqrt(0.02) + 0.001) },           // v = 0.01, 0.02
         { "fedadagrad", 0.1 * 0.1 / 1.001, 0.1 * 0.19 / (Math.Sqrt(2) + 0.001) },           // v = 1, 2
-        { "fedavgm", 0.1 * 1, 0.1 * 1.9 },                                                  // m = 1, 1.9
+        { "fedavgm", 1, 1.9 },                                                              // m = 1, 1.9
     };
 
     [Theory]

@@ -56,7 +56,15 @@ public sealed class EveryServerBasedAlgorithmTests
     /// <summary>The server's state of every algorithm after some rounds.</summary>
     internal static IEnumerable<byte> StatesAfter(int rounds, Func<string, bool> includes) =>
         Names.Cast<object[]>().Select(row => (string)row[0]).Where(includes).SelectMany(name =>
-            new FederatedRun(HostWith(name), Settings(name), _clients).Rounds(rounds, Who(name)).ServerState);
+            new FederatedRun(HostWith(name, RecordedOptions(name)), Settings(name), _clients).Rounds(rounds, Who(name)).ServerState);
+
+    // The defaults with which the bits were recorded.
+    private static (string, object?)[] RecordedOptions(string name) => name switch
+    {
+        "fedavgm" => [("server_learning_rate", 0.1), ("weighting", "uniform")],
+        "onebit_adam" => [("epsilon", 1e-8)],
+        _ => [],
+    };
 
     private static FederatedRun Make(string name) => new(Host(name), Settings(name), _clients);
 

@@ -60,16 +60,6 @@ public sealed class GraphSweepTests : IDisposable
     }
 
     [Fact]
-    public async Task ArmsWithDifferentDefaultPlacements_GetANote()
-    {
-        var path = _folder.Write("ring.csv", string.Concat(Enumerable.Range(0, 16).Select(node => $"{node},{(node + 1) % 16}\n")));
-
-        var output = await SweepAsync("--vary", $"topology={{ kind: ring }},{{ kind: edges, path: '{path}' }}");
-
-        Assert.Matches(@"at random in .*ring.*by their index in .*edges.*Set topology\.placement", string.Join(' ', output.Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries)));
-    }
-
-    [Fact]
     public async Task AStoredSweepOnATorus_Verifies_AndKeepsItsPlacement_ExceptInAnAddedArm()
     {
         var stored = SourceTree.Path("tests/stored/d3be95b8-graphs/study.zip");
@@ -83,9 +73,9 @@ public sealed class GraphSweepTests : IDisposable
         var continued = await Captured.RunAsync(["run", arm, added, "--seeds", "3", .. options]);
 
         Assert.True(verified.Code == ExitCode.Done, verified.Out + verified.Error);
-        Assert.Contains("a client's place in the graph", verified.Error);
+        Assert.Contains("A client's data follows from its number", verified.Error);
         Assert.True(continued.Code == ExitCode.Done, continued.Error);
-        Assert.Equal(2, continued.Error.Split("it keeps topology.placement: index. To use the current ones, choose another directory with --out").Length);
+        Assert.Equal(2, continued.Error.Split("To use the current ones, choose another directory with --out").Length);
         Assert.Equal((0, 6), (CountShuffled("gossip"), CountShuffled("added")));
 
         int CountShuffled(string name) => Directory.GetFiles(_folder["stored"], "experiment.yaml", SearchOption.AllDirectories)

@@ -18,8 +18,7 @@ public sealed class IdenticalTrainingTests : IDisposable
     [InlineData(
         $"small: all tuned values of algorithm.interval_cutoff {Same}",
         "--set algorithm.name=fedau --set participation.kind=uniform --set participation.count=2 --tune algorithm.interval_cutoff=20,50,100")]
-    [InlineData($"small: all tuned values of local.momentum {Same}", "--set local.steps=1 --tune local.momentum=0,0.5,0.9")]
-    [InlineData("algorithm.mu: has no effect", "--set local.steps=1 --set algorithm.name=fedprox --vary algorithm.mu=0.01,1")]
+    [InlineData($"small: mu 0.01 and 1 {Same}", "--set local.steps=1 --set algorithm.name=fedprox --vary algorithm.mu=0.01,1")]
     public async Task TheNote_IsPrintedOnce_AndIsInEveryTable(string note, string options)
     {
         var screen = await RunStudyAsync(options);

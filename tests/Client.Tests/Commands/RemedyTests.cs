@@ -89,7 +89,7 @@ public sealed class RemedyTests : IDisposable
         await CommandLine.RunAsync(["compare", _folder["runs/small"], "--out", _folder["page"]], new(screen, screen, IsInteractive: true));
 
         string[] changes =
-            ["the most common settings", "local.learning_rate 0.3", "local.steps 3", "local.momentum 0.5", "algorithm fedau", "data.clients 5"];
+            ["the most common settings", "local.learning_rate 0.3", "local.steps 3", "local.momentum 0.5", "algorithm fedau.*", "data.clients 5"];
         Assert.All(changes, change => Assert.Matches($@"\nsmall \d: {change}\n", screen.ToString()));
     }
 

@@ -58,8 +58,8 @@ public sealed class ReportedResultTests : IDisposable
     [Fact]
     public async Task RunAtChanceLevel_SaysSoBeforeItEnds_AndItsStudyNamesIt()
     {
-        // Only the last bias of this network has a gradient.
-        var stuck = _folder.Write("stuck.yaml", Common.Replace("linear", "mlp, hidden: [4], init: zeros") + "algorithm: { name: fedavg }");
+        // The steps are too small for float32, so all classes keep the same score.
+        var stuck = _folder.Write("stuck.yaml", Common.Replace("linear", "linear, init: zeros").Replace("0.3", "1e-60") + "algorithm: { name: fedavg }");
 
         var study = await RunAsync(Write("good", "fedavg"), stuck, "--seeds", "1");
         var single = await RunAsync(stuck);

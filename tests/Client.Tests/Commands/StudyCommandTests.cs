@@ -135,10 +135,10 @@ public sealed class StudyCommandTests : IDisposable
 
         var (code, answers, error) = await SearchAsync(Lines, ["run", File("fedavg"), "--tune", "-", "--out", _folder["study"]]);
 
-        Assert.Equal(["accuracy", "error", "accuracy"], answers.Trim().Split('\n').Select(line => line.Split('"')[1]));
+        Assert.Equal(["accuracy", "error", "error"], answers.Trim().Split('\n').Select(line => line.Split('"')[1]));
         Assert.Equal(ExitCode.BadInput, code);
         Assert.Contains("error: --tune -, line 2: local.steps: ", error);
-        Assert.Contains("warning: rounds changes the problem", error);
+        Assert.Contains("line 3: rounds changes the problem", error);
     }
 
     [Theory]
@@ -147,7 +147,6 @@ public sealed class StudyCommandTests : IDisposable
     [InlineData("2 tuning runs", "", "local.optimizer={ kind: adam, beta1: 0.5 },{ kind: sgd }")]
     [InlineData("4 tuning runs", "tune: { model.hidden: [[8], [8, 8]] }", "local.clip_norm=null,1")]
     [InlineData("1 arm", "", "local.learning_rate=0.1,0.10,1e-1")]
-    [InlineData("1 arm", "", "seed=1,2,3")]
     [InlineData("1 arm", "", "model.hidden=[8,4]")]
     public async Task ListsAndMappings_CanBeTuned_AndRepeatedValuesCountOnce(string plan, string section, string tune)
     {

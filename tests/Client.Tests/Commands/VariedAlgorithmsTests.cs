@@ -127,7 +127,7 @@ public sealed class VariedAlgorithmsTests : IDisposable
     [InlineData("would replace --set", "--vary", Both, "--set", "algorithm.name=fedau")]
     [InlineData("to give each algorithm its own options", "--vary", Both, "--set", "algorithm.mu=0.1")]
     [InlineData("topology: ", "--vary", "algorithm.name=fedavg,scaffold", "--set", "topology.kind=ring")]
-    [InlineData("need different local sections; give one experiment file for each arm", "--vary", "algorithm.name=fedavg,econtrol")]
+    [InlineData("need different compression sections; give one experiment file for each arm", "--vary", "algorithm.name=fedavg,econtrol")]
     [InlineData("--tune algorithm.mu=1,2: algorithm.mu: not a key of fedavg", "--vary", Both, "--tune", "algorithm.mu=1,2")]
     [InlineData("{ kind: adam },{ kind: adamx }: local.optimizer.kind: 'adamx'", "--tune", "local.optimizer={ kind: adam },{ kind: adamx }")]
     [InlineData("error: --vary data.train_samples=99999: ", "--vary", "data.train_samples=100,99999")]

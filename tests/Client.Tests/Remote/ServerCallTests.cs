@@ -31,10 +31,7 @@ public sealed class ServerCallTests : IAsyncLifetime
 
             Assert.Equal([local.FinalHash, local.FinalHash], [served.FinalHash, onDevices.FinalHash]);
             Assert.Equal(local.Rounds.Select(round => round.TestLoss), served.Rounds.Select(round => round.TestLoss));
-
-            // All clients take part, so FedAU is FedAvg.
-            var findings = served.Manifest.ListFindings().Where(finding => finding.Severity != Severities.Advice);
-            Assert.Equal(algorithm == "fedau" ? [Topics.NoEffect] : [], findings.Select(finding => finding.Topic));
+            Assert.DoesNotContain(served.Manifest.ListFindings(), finding => finding.Severity != Severities.Advice);
         }
     }
 

@@ -25,7 +25,8 @@ public sealed class ScrambledRunTests : IDisposable
     public async Task Resuming_GivesTheResultsOfANewRun(string state)
     {
         var run = CopyRun($"{Archive}/{state}/uploads");
-        var (_, straight, _) = await Captured.RunAsync("run", StoredData.Locate($"{Archive}/uploads.yaml"), "--quiet", "--out", _folder["new"]);
+        var (_, straight, _) = await Captured.RunAsync(
+            "run", StoredData.Locate($"{Archive}/uploads.yaml"), "--set", "evaluation.objective=uniform", "--quiet", "--out", _folder["new"]);
 
         var (code, _, error) = await Captured.RunAsync("resume", run);
 

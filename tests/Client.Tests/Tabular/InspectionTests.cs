@@ -55,7 +55,7 @@ public sealed class InspectionTests : TableWorkspace
             algorithm: { name: fedavg }
             evaluation: { every: 10 }
             devices: { kind: log-normal, per_sample: 1ms, sigma: 0.8 }
-            schedule: { kind: asynchronous }
+            schedule: { kind: asynchronous, staleness: { kind: none } }
             output: { directory: runs }
             """);
 

@@ -63,11 +63,14 @@ public sealed class MisleadingResultTests : TableWorkspace
     }
 
     [Fact]
-    public async Task ATableWithOneClass_SaysSo_AndGivesNoOtherAdvice()
+    public async Task ATableWithOneClass_IsRejected()
     {
         WriteTable("x,label", 100, i => $"{Draw(i)},1");
 
-        Assert.Contains("only one class, '1'", Assert.Single(new Run(await Run("clients: 2", "rounds=30")).Observations));
+        var (code, _, error) = await Captured.RunAsync("run", WriteExperiment("clients: 2"));
+
+        Assert.Equal(ExitCode.BadInput, code);
+        Assert.Contains("only one class, '1'", error);
     }
 
     [Fact]
@@ -116,8 +119,8 @@ public sealed class MisleadingResultTests : TableWorkspace
 
     [Theory]
     [InlineData("model.hidden=[16]", "model.kind=mlp", true)]
-    [InlineData("local.optimizer={ kind: adam }", "evaluation.metrics=[r2]", true)]
-    [InlineData("local.optimizer={ kind: adam }", "rounds=30", true)]
+    [InlineData("local.optimizer={ kind: adam, keep_state: false }", "evaluation.metrics=[r2]", true)]
+    [InlineData("local.optimizer={ kind: adam, keep_state: false }", "rounds=30", true)]
     [InlineData("model.kind=linear", "rounds=30", false)]
     public async Task LargeTargets_AreNamed_OnlyIfTrainingFails(string first, string second, bool fails)
     {

@@ -143,7 +143,7 @@ public sealed class RunInTerminalTests : IDisposable
     public void TheNotesOfAStudy_AreNotWarnings()
     {
         using var terminal = Start(
-            "run small.yaml --seeds 1 --set algorithm.name=dfedavg --set topology.kind=ring --set 'participation={ kind: uniform, count: 1 }'");
+            "run small.yaml --seeds 1 --set 'hierarchy={ edge_servers: 2, cloud_every: 1000 }'");
 
         Assert.StartsWith("note: small", terminal.Finish());
         Assert.Contains("\e[36mnote:", terminal.Output);

@@ -36,7 +36,7 @@ public sealed class ExperimentsTests(ServerFixture server) : IClassFixture<Serve
     [Fact]
     public async Task AResultThatIsNotToBeTrusted_IsSaidSo()
     {
-        var id = (await Server.Submit(Digits.Of("onebit_adam"))).Id;
+        var id = (await Server.Submit(Digits.Of("onebit_adam").Replace("name: onebit_adam", "name: onebit_adam, epsilon: 1e-8"))).Id;
 
         var end = await Server.End(id);
 

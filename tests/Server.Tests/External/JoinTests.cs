@@ -163,10 +163,10 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
     // Which update was there first is history; events.npz has it, and the simulator repeats it with the same samples.
     [Long]
     [Theory(Timeout = 120_000)]
-    [InlineData("{ kind: asynchronous, staleness: { kind: polynomial } }")]
-    [InlineData("{ kind: buffered, size: 2, concurrency: 4 }")]
-    [InlineData("{ kind: periodic, every: 50ms }")]
-    public async Task InRealTime_TheEventsAreTheRecord_ThatTheSimulatorRepeats(string schedule)
+    [InlineData("{ kind: asynchronous, staleness: { kind: polynomial } }", "{ kind: polynomial }")]
+    [InlineData("{ kind: buffered, size: 2, concurrency: 4 }", "{ kind: constant, factor: 0.5 }")]
+    [InlineData("{ kind: periodic, every: 50ms }", "{ kind: none }")]
+    public async Task InRealTime_TheEventsAreTheRecord_ThatTheSimulatorRepeats(string schedule, string staleness)
     {
         var yaml = Digits.Of("scaffold", rounds: 12).Replace("participation: { kind: uniform, count: 4 }\n", "", StringComparison.Ordinal);
         await using var host = await FederationHost.Start(Folder("server"));
@@ -178,8 +178,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         var number = host.Store.RunFiles(id)!.Index().Single(file => file.Item.Name == "events.npz").Index;
         var events = Path.Combine(Folder("events"), "events.npz");
         await File.WriteAllBytesAsync(events, [.. host.Resources.Files.Read(id, Table.RunFile, number).SelectMany(piece => piece)]);
-        var staleness = schedule.Contains("staleness", StringComparison.Ordinal) ? ", staleness: { kind: polynomial }" : "";
-        var repeated = Digits.InProcess($"{yaml}\nschedule: {{ kind: trace, path: {events}{staleness} }}");
+        var repeated = Digits.InProcess($"{yaml}\nschedule: {{ kind: trace, path: {events}, staleness: {staleness} }}");
         Assert.Equal(repeated.FinalHash, host.Store.Status(id).FinalHash);
     }
 

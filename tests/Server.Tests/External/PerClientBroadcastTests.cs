@@ -7,7 +7,7 @@ namespace Starling.Server.Tests.External;
 [Integration]
 public sealed class PerClientBroadcastTests : IDisposable
 {
-    private const string Buffered = "devices: { kind: durations, seconds: [3, 1, 4, 1, 5, 9] }\nschedule: { kind: buffered, size: 2 }";
+    private const string Buffered = "devices: { kind: durations, seconds: [3, 1, 4, 1, 5, 9] }\nschedule: { kind: buffered, size: 2, staleness: { kind: none } }";
     private static readonly Catalogue _catalogue = Catalogue.BuiltIn with { Algorithms = [.. Catalogue.BuiltIn.Algorithms, Shifted.Entry] };
     private readonly TempFolder _folder = new();
 

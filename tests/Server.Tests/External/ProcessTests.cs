@@ -51,7 +51,11 @@ public sealed class ProcessTests : IDisposable
         var runs = algorithms.Select(algorithm => (Id: algorithm.Replace('_', '-'), Yaml: Experiment(algorithm)))
             .Select(run => (run.Id, run.Yaml, Data: ExternalDigits.Export(run.Yaml, Folder($"data/{run.Id}")))).ToArray();
         foreach (var (id, yaml, _) in runs)
-            store.Add(id, new(ExternalDigits.Of(yaml, deadline: 100, clients: Clients), id, Rounds, DateTimeOffset.UnixEpoch, []));
+        {
+            var external = ExternalDigits.Of(yaml, deadline: 100, clients: Clients);
+            store.Add(id, TestSubmission.Create(external, ExperimentFile.Parse(external, "test.yaml")));
+        }
+
         var expected = runs.ToDictionary(run => run.Id, run => Digits.InProcess(run.Yaml));
         var port = FreePort.Next();
         var server = Serve(port);

@@ -166,9 +166,12 @@ public sealed class PythonTableTests : IDisposable
 
     private async Task<bool> Serves(FederationHost host, string yaml, string[] hashes, Dataset[] external)
     {
+        string resolved;
         try
         {
-            SubmissionRules.Check(Load(yaml).Experiment, ComputeTarget.Host);
+            var setup = Load(yaml);
+            SubmissionRules.Check(setup.Experiment, ComputeTarget.Host);
+            resolved = setup.File.Text;
         }
         catch (InputException)
         {
@@ -176,7 +179,7 @@ public sealed class PythonTableTests : IDisposable
         }
 
         var id = $"run-{Guid.NewGuid():N}";
-        host.Store.Add(id, new(yaml, id, hashes.Length - 1, DateTimeOffset.UnixEpoch, []));
+        host.Store.Add(id, new(yaml, id, hashes.Length - 1, DateTimeOffset.UnixEpoch, []) { Resolved = resolved });
         await host.Service<IGrainFactory>().GetGrain<IExperimentGrain>(id).Touch();
         await Task.WhenAll(external.Select((samples, client) => Task.Run(() =>
             new Joiner(new(host.Address, id, client, samples, _folder["states"]) { Catalogue = _catalogue })

@@ -68,7 +68,8 @@ public sealed class ReportedMetricsTests(SharedHost shared) : IClassFixture<Shar
     [Fact(Timeout = 120_000)]
     public async Task ARunThatAnEarlierVersionStarted_ContinuesWithTheCorrection_AndSaysSo()
     {
-        var manifest = await RunTwoSites("evaluation: { stop_at_accuracy: 0.7 }\noutput: { best: test_accuracy }", [2], corrections: "");
+        var manifest = await RunTwoSites(
+            "evaluation: { stop_at_accuracy: 0.7, objective: uniform }\noutput: { best: test_accuracy }", [2], corrections: "");
 
         Assert.Equal((4, 4), (manifest.Rounds, manifest.Best!.Round));
         Assert.Contains(manifest.Findings, finding => finding is { Severity: Severities.Misleading, Topic: Topics.EarlierVersion });

@@ -162,15 +162,6 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
         Assert.Single(Printed, line => line.Contains("has other column names"));
     }
 
-    [Fact]
-    public void MinClients_GetsANoteIfAllAreNeeded()
-    {
-        var more = "algorithm: { name: onebit_adam, warmup_rounds: 2 }\nfederation: { min_clients: 2 }";
-        var experiment = ExperimentFile.Parse(SiteFixture.WriteExperiment($"{SiteFixture.Data}, external_clients: 3", more), "a.yaml");
-
-        Assert.Contains(ExperimentSetup.Load(experiment).Notes, note => note.StartsWith("federation.min_clients: has no effect"));
-    }
-
     private async Task<string> RunRegression(int clients, double learningRate, string more, bool dropsThirdNode = false)
     {
         using var stopped = Sites.Clock.Stop();

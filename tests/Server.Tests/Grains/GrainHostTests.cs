@@ -49,7 +49,7 @@ public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo
     [Slow]
     [Theory]
     [InlineData("fedprox", "aggregation: { kind: centred_clipping, radius: 0.5 }", "attack: { kind: noise, count: 2, sigma: 0.1 }")]
-    [InlineData("fedadam", "aggregation: { kind: median, bucketing: 2 }", "attack: { kind: alie, count: 1, z: 1 }")]
+    [InlineData("fedadam", "aggregation: { kind: median, bucketing: 2 }", "attack: { kind: alie, count: 1, z: 1 }", "participation: { kind: full }")]
     [InlineData("dfedavg", "aggregation: { kind: trimmed_mean, trim: 0.4 }", "attack: { kind: label_flip, count: 1 }")]
     [InlineData("fedavg", "evaluation: { personalised: true, client_test_fraction: 0.2, fine_tune: { steps: 2, learning_rate: 0.1 } }")]
     [InlineData("fedavg", "local: { steps: 2, batch_size: 16, learning_rate: 0.05, privacy: { kind: dicesgd, clip: 1, error_clip: 1, noise_multiplier: 0.1, accounting: none } }")]

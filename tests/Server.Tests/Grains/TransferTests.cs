@@ -120,7 +120,7 @@ public sealed class TransferTests : IAsyncLifetime
         var blocks = Enumerable.Range(0, new Blocks(6).Count).ToArray();
         var id = Enumerable.Range(0, 1000).Select(number => $"{experiment.Name}-{number}")
             .First(id => Array.FindAll(blocks, block => Rendezvous.SiloOf(id, block, silos) == silos[0]).Length == blocks.Length / 2);
-        _one.Store.Add(id, new(yaml, experiment.Name, experiment.Rounds, DateTimeOffset.UnixEpoch, []));
+        _one.Store.Add(id, TestSubmission.Create(yaml, experiment));
         return id;
     }
 

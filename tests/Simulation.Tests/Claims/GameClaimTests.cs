@@ -68,7 +68,7 @@ public sealed class GameClaimTests : IDisposable
     {
         string[] late =
         [
-            "rounds=2000", "local.steps=1", "algorithm.weighting=inverse_probability", "schedule={ kind: asynchronous }",
+            "rounds=2000", "local.steps=1", "algorithm.weighting=inverse_probability", "schedule={ kind: asynchronous, staleness: { kind: none } }",
             "devices={ kind: durations, seconds: [20, 17, 15, 12, 10, 8, 5, 4] }",
         ];
         double[] gaps = [.. ((int[])[3, 10, 30, 100]).Select(r => Gap([.. late, "algorithm.name=dual_averaging", $"local.learning_rate={r}"]))];

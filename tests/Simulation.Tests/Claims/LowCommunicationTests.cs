@@ -67,7 +67,7 @@ public sealed class LowCommunicationTests : IDisposable
 
     [Theory]
     [InlineData("{ name: diloco }")]
-    [InlineData("{ name: diloco }", "devices={ kind: durations, seconds: [3, 1, 4, 1, 5, 9] }", "schedule={ kind: buffered, size: 3 }")]
+    [InlineData("{ name: diloco }", "devices={ kind: durations, seconds: [3, 1, 4, 1, 5, 9] }", "schedule={ kind: buffered, size: 3, staleness: { kind: none } }")]
     [InlineData("{ name: fedopt, weighting: uniform, server_learning_rate: 0.7, optimizer: { kind: delayed_nesterov, buffer: 1 } }")]
     public void WithoutFragmentsOrBuffer_ItIsNesterovToTheBit(string algorithm, params string[] sets)
     {
@@ -145,7 +145,6 @@ public sealed class LowCommunicationTests : IDisposable
     [Theory]
     [InlineData("ring, 10 steps and 4.3 kB per client and round; clients compute")]
     [InlineData("it saves nothing with 6 clients", "compression.up={ kind: top_k, fraction: 0.2 }")]
-    [InlineData("the changes that the last 2 steps of a round make to the exchanged fragment are lost", "algorithm.delay=2")]
     public void ThePlan_SaysWhatTheExchangeCosts(string text, params string[] sets)
     {
         var setup = ExperimentSetup.Load(Digits.Of("diloco", [Devices, Links, Ring, .. sets]));

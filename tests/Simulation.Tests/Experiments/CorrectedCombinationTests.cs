@@ -12,7 +12,7 @@ public sealed class CorrectedCombinationTests
     [InlineData("uplink-feedback", "scaffold", $"compression.up={Feedback}")]
     [InlineData("stale-states", "econtrol", Devices, "schedule={ kind: buffered, size: 2, staleness: { kind: polynomial } }")]
     [InlineData("tracker-shares", "gradient_tracking", "topology={ kind: exponential }", Four)]
-    [InlineData("honest-nodes", "dfedavg", "attack={ kind: sign_flip, count: 1 }")]
+    [InlineData("honest-nodes", "dfedavg", "attack={ kind: sign_flip, clients: [0] }")]
     public void StoredRunWithoutItsCorrection_TrainsAsANewOne_AndHasAFinding(string correction, string algorithm, params string[] sets)
     {
         var experiment = Digits.Of(algorithm, sets);
@@ -30,11 +30,7 @@ public sealed class CorrectedCombinationTests
     }
 
     [Theory]
-    [InlineData("aggregation: gives no protection", "fedavg", Uniform, "aggregation={ kind: median }", Devices, "schedule={ kind: asynchronous }")]
-    [InlineData("aggregation: gives no protection", "fedavg", Uniform, "aggregation={ kind: trimmed_mean, trim: 0.2 }", Four)]
-    [InlineData("aggregation: gives no protection", "dfedavg", "aggregation={ kind: trimmed_mean, trim: 0.3 }")]
     [InlineData("secure_aggregation.bits: with 16 bits", "scaffold", "secure_aggregation={ bits: 16 }")]
-    [InlineData("output.state: fedspeed reports no state", "fedspeed", "output.state=true")]
     public void MisleadingCombination_GetsANote(string start, string algorithm, params string[] sets) =>
         Assert.Contains(Load(algorithm, sets).Notes, note => note.StartsWith(start, StringComparison.Ordinal));
 
@@ -52,7 +48,7 @@ public sealed class CorrectedCombinationTests
     [Fact]
     public void MeanModel_LeavesOutTheAttackers()
     {
-        var models = Train(Load("dfedavg", "attack={ kind: sign_flip, count: 2, scale: 5 }", "aggregation={ kind: median }"));
+        var models = Train(Load("dfedavg", "attack={ kind: sign_flip, clients: [0, 1], scale: 5 }", "aggregation={ kind: median }"));
         var honest = models.NodeModels.Skip(2).Select(model => model.ToArray()).ToArray();
 
         Assert.Equal(Enumerable.Range(0, Digits.Dim).Select(j => (float)honest.Average(x => (double)x[j])), models.Model.ToArray());

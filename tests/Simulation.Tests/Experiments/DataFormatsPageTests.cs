@@ -82,7 +82,7 @@ public sealed partial class DataFormatsPageTests : IDisposable
         Assert.Equal(known, named.Take(known.Length));
         Assert.Equal(algorithm == "fedavg", named.Length == known.Length);
         var manifest = JsonNode.Parse(File.ReadAllText(Path.Combine(recorder.Directory, "manifest.json")))!.AsObject();
-        Assert.Equal(manifest.Select(pair => pair.Key), Names("manifest.json").Where(name => name is not ("earlier_commits" or "sites" or "site_updates" or "has_real_time" or "has_float32_metrics" or "has_dominant_class" or "mixed_kernels" or "classes" or "normalisation" or "has_personal_part" or "has_personal_models" or "privacy" or "program") && (name is not ("spectral_gap" or "neighbourhood_distance") || algorithm != "fedavg")));
+        Assert.Equal(manifest.Select(pair => pair.Key), Names("manifest.json").Where(name => name is not ("earlier_commits" or "sites" or "site_updates" or "has_real_time" or "has_float32_metrics" or "has_dominant_class" or "mixed_kernels" or "classes" or "normalisation" or "has_personal_part" or "has_personal_models" or "privacy" or "program" or "attackers") && (name is not ("spectral_gap" or "neighbourhood_distance") || algorithm != "fedavg")));
     }
 
     [Fact]

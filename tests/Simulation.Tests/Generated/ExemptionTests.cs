@@ -2,17 +2,14 @@ namespace Starling.Simulation.Tests.Generated;
 
 public sealed class ExemptionTests
 {
-    // The last override of each is the feature whose effect may be exempt.
     private static readonly string[][] _examples =
     [
-        ["econtrol", "compression.up={ kind: qsgd }", "compression.up.levels=2"],
+        ["econtrol", "compression.up={ kind: sign }", "compression.up.scale=l2"],
         ["fedspeed", "compression.down={ kind: rand_k, fraction: 0.15 }"],
         ["fedspeed", "local.learning_rate_decay=0.5"],
         ["scaffold", "local.schedule={ kind: cyclic, half_period: 2 }"],
         ["fedwmsam", Combination.Clock, "schedule={ kind: asynchronous }"],
         ["scaffold", "secure_aggregation={}", "secure_aggregation.bits=16"],
-        ["gradient_coding", "participation={ kind: uniform, count: 2 }"],
-        ["apfl", "algorithm.adaptive=false"],
     ];
 
     [Fact]
@@ -23,10 +20,8 @@ public sealed class ExemptionTests
 
         Assert.All(Exemption.All.Where(exemption => exemption.Note is not null), exemption =>
         {
-            Assert.Contains(examples, one => exemption.Covers(Describe(one), () => ExperimentSetup.Load(bench.Parse(one)).Notes));
-            Assert.DoesNotContain(examples, one => exemption.Covers(Describe(one), () => []));
-
-            string Describe(Combination one) => (exemption.Property == "effect" ? $"{one.Prerequisites[^1]} in " : "") + one.Description;
+            Assert.Contains(examples, one => exemption.Covers(one.Description, () => Workbench.ListAdvice(ExperimentSetup.Load(bench.Parse(one)))));
+            Assert.DoesNotContain(examples, one => exemption.Covers(one.Description, () => []));
         });
     }
 

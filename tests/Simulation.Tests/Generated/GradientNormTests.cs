@@ -4,7 +4,7 @@ namespace Starling.Simulation.Tests.Generated;
 
 /// <summary>
 /// Gradient descent on a strongly convex problem with unequal clients must bring <c>gradient_norm</c> to 0, whatever other key of the schema
-/// is set. Otherwise a finding must name that key, or the key must be listed as noise or bias.
+/// is set. Otherwise the key must be rejected, or be listed as noise, bias or another objective.
 /// </summary>
 public sealed class GradientNormTests : IDisposable
 {
@@ -26,7 +26,8 @@ public sealed class GradientNormTests : IDisposable
         new("model.class_weights", "balanced", []),
         new("model.regulariser", "{ kind: nonconvex, lambda: 0.5 }", []),
         new("local.groups", "[{ on: bias, rate_factor: 0 }]", []),
-        new("local.shuffle", "false", ["local.batch_size=4"]),
+        new("local.groups", "[{ on: bias, weight_decay: 0.3 }]", []),
+        new("local.optimizer.weight_decay", "0.3", ["local.optimizer={ kind: momentum, momentum: 0.5, keep_state: true }"]),
     ];
 
     // The metric is meant to show these. A pattern is matched against a feature's overrides.
@@ -42,6 +43,8 @@ public sealed class GradientNormTests : IDisposable
         (@" local\.optimizer\.(sam|extragradient)\b", "Gradients at a perturbed point are the bias of these methods."),
         (@"^local\.(learning_rate|schedule)| local\.optimizer\.keep_state|^model\.regulariser=.* 0\.02", "Training converges too slowly, or stops."),
         (@"^local\.curriculum\b", "All samples are used only in the last rounds."),
+        (@"^(data\.augment|local\.adversarial)\b", "Training uses changed samples."),
+        (@"kind: l1|rate_factor: 0\b|algorithm\.optimizer\.weight_decay|^evaluation\.objective", "Training minimises another function."),
     ];
 
     private readonly Workbench _bench = new();
@@ -50,7 +53,7 @@ public sealed class GradientNormTests : IDisposable
 
     [Slow]
     [Fact]
-    public void WithEveryKey_TheNormVanishes_OrAFindingNamesTheKey()
+    public void WithEveryKey_TheNormVanishes()
     {
         Feature[] features = [.. FeatureCatalogue.Common, .. FeatureCatalogue.DeriveOptions(_plain.Algorithm), .. _otherFeatures];
 
@@ -59,37 +62,28 @@ public sealed class GradientNormTests : IDisposable
         Assert.All(_noiseOrBias, exemption => Assert.Contains(features, feature => Matches(feature, exemption.Pattern)));
     }
 
-    [Fact]
-    public void WithoutACause_TheNormVanishes_AndThereIsNoFinding()
-    {
-        Assert.InRange(Train(_bench.TryLoad(_plain)!), 0, Converged);
-        Assert.Empty(ListFindings(_bench.TryLoad(_plain)!));
-    }
-
     [Theory]
-    [InlineData("local.weight_decay", "local.weight_decay=0.1")]
-    [InlineData("evaluation.objective", "algorithm.weighting=samples")]
-    [InlineData("evaluation.objective", "evaluation.objective=samples")]
-    [InlineData("data.loss_samples", "data.loss_samples=20")]
-    [InlineData("data.external_clients", "data.external_clients=1")]
-    [InlineData("algorithm.l1", "algorithm={ name: dproxsgt, l1: 0.01 }", "topology={ kind: ring }")]
-    [InlineData(null, "algorithm.weighting=samples", "evaluation.objective=samples")]
-    [InlineData(null, "algorithm.weighting=samples", "data.partition={ kind: iid }", "data.clients=7")]
-    [InlineData(null, "algorithm.weighting=samples", "participation={ kind: uniform, count: 1 }")]
-    [InlineData(null, "local.weight_decay=0.1", "evaluation.metrics=[f1]")]
-    [InlineData(null, "data.loss_samples=80", "evaluation.clients=8")]
-    public void ACause_IsAMisleadingFinding_AndANoteBeforeTraining(string? key, params string[] sets)
+    [InlineData]
+    [InlineData("algorithm={ name: fedavg }")]
+    [InlineData("model.regulariser=null", "local.weight_decay=0.5")]
+    [InlineData("model.regulariser=null", "local.optimizer={ kind: sgd, weight_decay: 0.5 }")]
+    [InlineData("local.groups=[{ on: bias, weight_decay: 0.3 }]")]
+    public void AtTheOptimumThatIsTrained_TheNormVanishes(params string[] sets) => Assert.InRange(Train(_bench.TryLoad(_plain.With(sets))!), 0, Converged);
+
+    // The Hessian of (λ/2)‖x‖² is λI. Decoupled weight decay is no part of the objective.
+    [Integration]
+    [Theory]
+    [InlineData(0.25, "local.weight_decay=0.25")]
+    [InlineData(0, "local.optimizer={ kind: adamw, weight_decay: 0.25, keep_state: true }")]
+    [InlineData(0, "algorithm={ name: adam }", "local.weight_decay=0.25")]
+    public void TheSharpness_HasTheCurvatureOfWeightDecay(double added, params string[] sets)
     {
-        var setup = ExperimentSetup.Load(_bench.Parse(_plain.With(sets)));
+        var plain = _plain.With("rounds=1", "local.learning_rate=1e-9", "evaluation.metrics=[sharpness]");
 
-        var findings = ListFindings(setup);
+        Assert.Equal(added, Measure(plain.With(sets)) - Measure(plain), tolerance: 0.01);
 
-        Assert.Equal(key is null ? [] : [(key, "misleading")], findings.Select(finding => (finding.Text.Split(':')[0], finding.Severity)));
-        Assert.All(findings, finding => Assert.Contains(finding.Text, setup.Notes));
+        double Measure(Combination one) => new Recorder().Run(_bench.Parse(one))[^1].ExtraOf(LandscapeMetrics.Sharpness)!.Value;
     }
-
-    private static RunFinding[] ListFindings(RunSetup setup) =>
-        [.. SetupFindings.Collect(setup).Where(finding => finding.Topic == GradientNormNotes.Topic)];
 
     private static bool Matches(Feature feature, string pattern) => Regex.IsMatch(string.Join(' ', feature.Context.Append(feature.Set)), pattern);
 
@@ -114,15 +108,9 @@ public sealed class GradientNormTests : IDisposable
     {
         if (feature.Key == "evaluation.metrics" || _bench.TryAdd(_plain, feature, _ => true) is not { } combination)
             return _otherFeatures.Contains(feature) ? [$"{feature.Set} is rejected"] : [];
-        var setup = _bench.TryLoad(combination)!;
-        var findings = RunFinding.ListTexts(GradientNormNotes.Collect(setup));
-        if (findings.Length == 0 && _noiseOrBias.Any(exemption => Matches(feature, exemption.Pattern)))
+        if (_noiseOrBias.Any(exemption => Matches(feature, exemption.Pattern)))
             return [];
-        var norm = Train(setup);
-        if (norm < Converged)
-            return findings.Select(finding => $"{combination.Description}converges in spite of the finding {finding}");
-        var isNamed = findings.Any(finding => finding.Contains(feature.Group, StringComparison.Ordinal)
-            || finding.StartsWith(feature.Key, StringComparison.Ordinal));
-        return isNamed ? [] : [$"{combination.Description}ends at {norm:G2} without a finding that names the key"];
+        var norm = Train(_bench.TryLoad(combination)!);
+        return norm < Converged ? [] : [$"{combination.Description}ends at {norm:G2}"];
     }
 }

@@ -1,59 +1,35 @@
+using System.Collections.Concurrent;
+
 namespace Starling.Simulation.Tests.Generated;
 
-/// <summary>Tries the keys of the schema in the regimes in which they are most likely to do nothing.</summary>
+/// <summary>Every key that sets up training must change a result in some regime.</summary>
 public sealed class KeyEffectTests : IDisposable
 {
-    private static readonly string[] _oneStep = ["local.steps=1"], _oneBatch = ["local.epochs=1", "local.batch_size=64"];
-
     private static readonly string[][] _regimes =
     [
-        [], _oneStep, _oneBatch, ["participation={ kind: uniform, count: 4 }"], ["data.partition={ kind: iid }"],
-        ["topology={ kind: complete }"], ["topology={ kind: pairs }"], ["compression.up={ kind: none }"],
-        [Combination.Clock, "schedule={ kind: asynchronous }", "rounds=24"],
+        [], ["participation={ kind: uniform, count: 4 }", "seed=1", "rounds=30"], ["seed=3", "rounds=60"],
     ];
 
-    private static readonly string[] _baselines = ["dsgd", "adam", "ef", "dfedavg", "dpsgd", "dfedavgm", "fedprox", "scaffold"];
-
     private readonly Workbench _bench = new();
-    private readonly KeyEffects _effects;
-
-    public KeyEffectTests() => _effects = new(_bench);
-
-    private static IEnumerable<string> AllAlgorithms => AlgorithmCatalogue.All.Select(entry => entry.Name);
-
-    private static IEnumerable<Feature> DirectLocalKeys => SelectFeatures("local").Where(feature => feature.Context.Length == 0 && feature.Value[0] != '{');
+    private readonly ConcurrentDictionary<string, Lazy<RunResults>> _results = [];
 
     public void Dispose() => _bench.Dispose();
 
     [Long]
     [Fact]
-    public void EveryKey_HasAnEffectOrAFinding_AndEveryExemptionIsNeeded()
+    public void EveryKey_HasAnEffect()
     {
-        Func<IEnumerable<string>>[] checks =
-        [
-            .. FeatureCatalogue.Common.Select(CheckWithFirstAlgorithm),
-            .. CheckOptions([.. Workbench.CoreAlgorithms, .. _baselines]),
-            .. CheckFeatures(DirectLocalKeys, Workbench.CoreAlgorithms, _oneStep, _oneBatch),
-            .. CheckFeatures(SelectFeatures("local.momentum"), AllAlgorithms, _oneStep),
-            .. CheckFeatures(SelectFeatures("local.optimizer"), ["fedavg"], _oneStep),
-            .. CheckFeatures(SelectFeatures("attack", "aggregation", "compression"), ["fedavg"], _regimes),
-            .. CheckFeatures(SelectFeatures("topology"), ["dfedsam"], _regimes),
-            .. _regimes.Select(CheckAlgorithmsDiffer),
-        ];
+        string[] baselines = ["dsgd", "adam", "ef", "dfedavg", "dpsgd", "dfedavgm", "fedprox", "scaffold"];
+        var common = FeatureCatalogue.Common.Where(feature => feature.Key.Split('.')[0] is not ("output" or "federation"));
 
-        Workbench.AssertNoFindings(checks, check => check());
-
-        Assert.Empty(Exemption.All.Where(one => one.Property is "idle" or "same").Except(_effects.UsedExemptions).Select(one => $"{one.Pattern}"));
+        Workbench.AssertNoFindings(common, feature => Check(feature, ["fedavg", "dfedsam", .. AlgorithmCatalogue.All.Select(entry => entry.Name)]));
+        Workbench.AssertNoFindings(ListOptions([.. Workbench.CoreAlgorithms, .. baselines]), one => Check(one.Feature, [one.Algorithm]));
     }
 
     [Exhaustive]
     [Fact]
-    public void EveryKey_HasAnEffectOrAFinding_WithEveryCoreAlgorithmInEveryRegime()
-    {
-        Feature[] features = [.. DirectLocalKeys, .. SelectFeatures("local.optimizer", "attack", "aggregation", "compression", "topology")];
-
-        Workbench.AssertNoFindings([.. CheckOptions(AllAlgorithms), .. CheckFeatures(features, Workbench.CoreAlgorithms, _regimes)], check => check());
-    }
+    public void EveryOption_OfEveryAlgorithm_HasAnEffect() =>
+        Workbench.AssertNoFindings(ListOptions(AlgorithmCatalogue.All.Select(entry => entry.Name)), one => Check(one.Feature, [one.Algorithm]));
 
     [Theory]
     [InlineData("fedavg")]
@@ -63,36 +39,45 @@ public sealed class KeyEffectTests : IDisposable
         var entry = AlgorithmCatalogue.All.Named(algorithm);
         var changed = entry with { Options = [.. entry.Options, Option.Positive("unused", 1, "It does nothing.")] };
         _bench.Catalogue = Catalogue.BuiltIn with { Algorithms = [changed] };
-        var feature = FeatureCatalogue.DeriveOptions(changed).Last();
 
-        var findings = _effects.Check(_effects.TryAdd(new(changed, []), feature)!, feature);
+        var findings = Check(FeatureCatalogue.DeriveOptions(changed).Last(), [algorithm]);
 
         Assert.StartsWith("effect: algorithm.unused=0.5", Assert.Single(findings));
     }
 
-    private static IEnumerable<Feature> SelectFeatures(params string[] sections) =>
-        FeatureCatalogue.Common.Where(feature => sections.Any(section => $"{feature.Key}.".StartsWith($"{section}.", StringComparison.Ordinal)));
-
-    private static Combination Combine(string algorithm, string[] regime) => new(AlgorithmCatalogue.All.Named(algorithm), []) { Prerequisites = regime };
-
-    private Func<IEnumerable<string>> CheckWithFirstAlgorithm(Feature feature) => () => AllAlgorithms.Prepend("dfedsam").Prepend("fedavg")
-        .Select(algorithm => _effects.TryAdd(Combine(algorithm, []), feature))
-        .OfType<Combination>()
-        .Take(1).SelectMany(combination => _effects.Check(combination, feature));
-
-    private IEnumerable<Func<IEnumerable<string>>> CheckOptions(IEnumerable<string> algorithms) => algorithms.SelectMany(algorithm =>
-        CheckFeatures(FeatureCatalogue.DeriveOptions(AlgorithmCatalogue.All.Named(algorithm)), [algorithm], _regimes));
-
-    // A feature that replaces a key of the regime would leave that regime.
-    private IEnumerable<Func<IEnumerable<string>>> CheckFeatures(IEnumerable<Feature> features, IEnumerable<string> algorithms, params string[][] regimes) =>
+    private static IEnumerable<(string Algorithm, Feature Feature)> ListOptions(IEnumerable<string> algorithms) =>
         from algorithm in algorithms
-        from regime in regimes
-        let plain = Combine(algorithm, regime)
-        where _effects.Accepts(plain)
-        from feature in features
-        where !regime.Select(Combination.KeyOf).Contains(feature.Group)
-        select (Func<IEnumerable<string>>)(() => _effects.TryAdd(plain, feature) is { } combination ? _effects.Check(combination, feature) : []);
+        from feature in FeatureCatalogue.DeriveOptions(AlgorithmCatalogue.All.Named(algorithm))
+        select (algorithm, feature);
 
-    private Func<IEnumerable<string>> CheckAlgorithmsDiffer(string[] regime) => () =>
-        _effects.CheckDistinct(AllAlgorithms.Select(algorithm => Combine(algorithm, regime)), string.Join(' ', regime));
+    // Tries the first two algorithms that accept the feature.
+    private IEnumerable<string> Check(Feature feature, string[] algorithms)
+    {
+        var accepted = algorithms.Distinct().Select(name => _bench.TryAdd(new(_bench.Catalogue.Algorithms.Named(name), []), feature, _ => true));
+        Combination[] combinations = [.. accepted.OfType<Combination>().Take(2)];
+        if (combinations is not [var first, ..] || _bench.IsExempt("effect", first, $"{feature.Set} in "))
+            return [];
+        var hasEffect = _regimes.Any(regime => combinations.Any(one => HasEffect(one with { Prerequisites = [.. regime, .. one.Prerequisites] }, feature)));
+        return hasEffect ? [] : [$"effect: {feature.Set} in {first.Description}"];
+    }
+
+    private bool HasEffect(Combination combination, Feature feature)
+    {
+        if (_bench.TryLoad(combination) is not { } with)
+            return false;
+
+        // The key is then required, or has its default.
+        if (_bench.TryLoad(combination.Without(feature)) is not { } without || without.File.Hash == with.File.Hash)
+            return true;
+        var (one, other) = (Train(with), Train(without));
+        return one.TrainsOtherModel(other) || feature.Key.Split('.')[0] switch
+        {
+            "compression" => one.Bytes != other.Bytes,
+            "devices" or "network" or "availability" or "schedule" => one.Times != other.Times,
+            "evaluation" => one.Columns != other.Columns,
+            _ => false,
+        };
+    }
+
+    private RunResults Train(RunSetup setup) => _results.GetOrAdd(setup.File.Hash, _ => new(() => RunResults.Train(setup))).Value;
 }

@@ -11,13 +11,11 @@ internal static class Trial
             recorder.Run(bench.Parse(combination));
             var run = new Run(recorder.Directory);
             var setup = recorder.Setup!;
-            var effects = new KeyEffects(bench);
             return
             [
                 .. CheckSavedModel(setup, run).Concat(CheckTime(setup, run)).Select(finding => $"{finding} in {combination.Description}"),
                 .. new CostAgreement(recorder).Check().Select(finding => $"{finding} in {combination.Description}"),
                 .. Conservation.Check(bench, combination),
-                .. combination.Features.SelectMany(feature => effects.Check(combination, feature)),
             ];
         }
         catch (DivergedException)

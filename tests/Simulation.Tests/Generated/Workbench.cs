@@ -28,7 +28,8 @@ internal sealed class Workbench : IDisposable
         ("devices", Combination.Clock), ("weighting", "algorithm.weighting=uniform"), ("topology", "topology={ kind: ring }"),
         ("client_test_fraction", OwnTests), ("personalised", "evaluation.personalised=true"), ("wait_for", "schedule.wait_for=4"),
         ("kind: uniform", "participation={ kind: uniform, count: 4 }"), ("network.root", "network.all_reduce=star"),
-        ("all_reduce", "network.all_reduce=ring"), ("network", Network),
+        ("all_reduce", "network.all_reduce=ring"), ("keep_state", "local.optimizer.keep_state=false"),
+        ("schedule.staleness", "schedule.staleness={ kind: none }"), ("network", Network),
     ];
 
     private readonly TempFolder _folder = new();
@@ -65,7 +66,10 @@ internal sealed class Workbench : IDisposable
 
     /// <summary>Whether a combination need not have a property. The prefix goes before its description.</summary>
     public bool IsExempt(string property, Combination combination, string prefix = "") => Exemption.All.Any(exemption =>
-        exemption.Property == property && exemption.Covers(prefix + combination.Description, () => TryLoad(combination)?.Notes ?? []));
+        exemption.Property == property && exemption.Covers(prefix + combination.Description, () => TryLoad(combination) is { } setup ? ListAdvice(setup) : []));
+
+    /// <summary>Returns what the user is told before round 1, and if the loss grows.</summary>
+    public static IEnumerable<string> ListAdvice(RunSetup setup) => setup.Notes.Append(setup.Runtime.Settings.FindRemedy?.Invoke() ?? "");
 
     /// <summary>Checks items in parallel, and fails with all findings.</summary>
     public static void AssertNoFindings<T>(IEnumerable<T> items, Func<T, IEnumerable<string>> check)

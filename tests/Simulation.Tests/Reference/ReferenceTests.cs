@@ -27,7 +27,7 @@ public sealed class ReferenceTests : IDisposable
     public void Aggregators(string aggregation, bool withTrace = true)
     {
         foreach (var data in (string[])["p1", "p3"])
-            AssertNear(data, "{ name: fedavg, weighting: uniform }", withTrace, aggregation, attack: "{ kind: sign_flip, count: 1, scale: 2.0 }");
+            AssertNear(data, "{ name: fedavg, weighting: uniform }", withTrace, aggregation, attack: "{ kind: sign_flip, clients: [0], scale: 2.0 }");
     }
 
     [NumPyTheory(OnEveryPython = false)]
@@ -70,7 +70,7 @@ public sealed class ReferenceTests : IDisposable
             algorithm: {{algorithm}}
             participation: {{(withTrace ? $"{{ kind: trace, path: {Trace} }}" : Everybody)}}
             aggregation: {{aggregation}}
-            attack: {{attack}}
+            attack: {{attack.Replace("count: 2", "clients: [0, 1]")}}
             output: { directory: {{_folder.Path}}, trajectory: true, state: {{(algorithm.Contains("ditto") ? "true" : "false")}} }
             """, Path.Combine(_folder.Path, "case.yaml"));
         var recorder = new Recorder();
@@ -87,7 +87,7 @@ public sealed class ReferenceTests : IDisposable
             ["trace"] = withTrace ? Trace : null,
             ["algorithm"] = Of(experiment.Algorithm.Options, ("name", experiment.Algorithm.Name), ("momentum", momentum)),
             ["aggregation"] = experiment.Aggregation is { } a ? Of(a.Options, ("kind", a.Kind), ("bucketing", a.Bucketing)) : null,
-            ["attack"] = experiment.Attack is { } b ? Of(b.Options, ("kind", b.Kind), ("count", b.Count)) : null,
+            ["attack"] = experiment.Attack is { } b ? Of(b.Options, ("kind", b.Kind), ("count", b.Clients!.Count)) : null,
         }));
 
         var reference = Path.Combine(SourceTree.Root, "tests/Simulation.Tests/Reference");

@@ -29,7 +29,7 @@ public sealed class ClusteredDataTests : IDisposable
     {
         var plain = ExperimentSetup.Load(Digits.Of("fedavg", Personalised)).Data;
 
-        var run = _runs.Run("fedavg", Personalised, "data.groups={ count: 4, by: labels }", "rounds=1");
+        var run = _runs.Run("fedavg", Personalised, "data.groups={ count: 4, by: labels }", "data.order=index", "rounds=1");
 
         var data = run.Setup!.Data;
         Assert.Equal(["0", "1", "2", "3", "0", "1"], Outcomes.Column(run, "group"));
@@ -61,7 +61,7 @@ public sealed class ClusteredDataTests : IDisposable
     [InlineData("fedavg", "evaluation.split=validation")]
     public void RoundsBeforeTheDrift_AreThoseWithoutGroups(string algorithm, params string[] sets)
     {
-        var plain = _runs.Run(algorithm, sets).Records.Select(Result).ToArray();
+        var plain = _runs.Run(algorithm, [.. sets, "data.order=random"]).Records.Select(Result).ToArray();
 
         var drifting = _runs.Run(algorithm, [.. sets, "data.groups={ count: 4, by: rotation, from_round: 3 }"]).Records.Select(Result).ToArray();
 

@@ -110,7 +110,7 @@ public sealed class DirectedGraphTests : IDisposable
     {
         string[] sets = [Graph("sequence", "1,0,1\n1,1,2\n1,2,3\n1,3,4\n1,4,5\n", isDirected: false), "rounds=1"];
 
-        Assert.Equal(Nodes("dfedavg", sets), Nodes("dfedavg", [.. sets, "aggregation={ kind: trimmed_mean, trim: 0.3 }"]));
+        Assert.Equal(Nodes("dfedavg", sets), Nodes("dfedavg", [.. sets, "aggregation={ kind: trimmed_mean, trim: 0.4 }"]));
         var krum = Digits.Of("dfedavg", [.. sets, "aggregation={ kind: krum, attackers: 1 }"]);
         Assert.StartsWith(
             "aggregation: this rule needs at least 5 models at every node, but node 0 has 1, including its own, in W[0];",

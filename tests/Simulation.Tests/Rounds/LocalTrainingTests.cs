@@ -93,7 +93,7 @@ public sealed class LocalTrainingTests : IDisposable
         var setup = ExperimentSetup.Load(Digits.Of("fedavg", Doubled, "local.drop_last=true", "local.shuffle=false", "data.clients=1"));
         var client = SiteSetup.Load(ExternalConfiguration.Write(setup), setup.Start.ToArray(), setup.Data.Train, ComputeTarget.Host);
 
-        Assert.Equal(["local.groups", "local.drop_last", "local.shuffle"], ExternalConfiguration.LaterKeys(setup));
+        Assert.Equal(["local.groups", "local.drop_last", "local.shuffle", "corrections"], ExternalConfiguration.LaterKeys(setup));
         Assert.True(client.Runtime.Settings.Local is { SharedGroups: not null, DropLast: true, Shuffle: false });
     }
 

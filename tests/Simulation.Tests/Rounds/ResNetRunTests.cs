@@ -22,7 +22,7 @@ public sealed class ResNetRunTests : IDisposable
         var (native, torch) = (Run(Small("kind: resnet18-gn")), Run(Small("kind: resnet18-gn, cpu_backend: libtorch")));
         using var stop = new CancellationTokenSource();
         var (begun, rest) = (new Recorder { Then = record => (record.Round == 1 ? stop : null)?.Cancel() }, new Recorder());
-        var earlier = Small("kind: resnet18-gn, cpu_backend: libtorch") with { KeptDefaults = [DefaultChange.All[0]] };
+        var earlier = Small("kind: resnet18-gn, cpu_backend: libtorch") with { KeptDefaults = [DefaultChange.Backend] };
         Assert.ThrowsAny<OperationCanceledException>(() => new Simulator(TimeProvider.System).Run(earlier, begun, stop.Token));
 
         Simulator.Resume(begun.Directory, rest, CancellationToken.None);

@@ -6,7 +6,7 @@ public sealed class FrozenMomentTests
     [Fact]
     public void WeightsThatRunAway_AreSaid_WithWhatToChange()
     {
-        var (result, report) = Run();
+        var (result, report) = Run("algorithm.epsilon=1e-8");
 
         Assert.Matches(
             @"^The result is unreliable: \d+ weights exceed 1000 \(the largest is \d(\.\d)?e\d+\) because their second moment v", result.Remark);
@@ -18,7 +18,8 @@ public sealed class FrozenMomentTests
     public void MaskedInputs_AndALargerEpsilon_LeaveNothingToSay()
     {
         Assert.Null(Run("algorithm.frozen_mask=zero_inputs", "algorithm.epsilon=0.001").Result.Remark);
-        Assert.Null(Run("algorithm.warmup_rounds=30").Result.Remark);
+        Assert.Null(Run().Result.Remark);
+        Assert.Null(Run("algorithm.warmup_rounds=30", "algorithm.epsilon=1e-8").Result.Remark);
     }
 
     [Fact]

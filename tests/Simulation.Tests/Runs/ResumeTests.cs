@@ -83,10 +83,10 @@ public sealed class ResumeTests : IDisposable
     [Fact]
     public void InterruptedRun_HasObservationsInItsManifest()
     {
-        var directory = Interrupted(Digits.In(_folder.Path, "fedavg", "compression.up={ kind: top_k, fraction: 0.05 }"), afterRound: 3);
+        var directory = Interrupted(Digits.In(_folder.Path, "fedavg", "participation={ kind: bernoulli, probability: 0.01 }"), afterRound: 3);
 
-        var observation = Assert.Single(Manifest.Read(Path.Combine(directory, "manifest.json")).Observations);
-        Assert.StartsWith("Only uploads are compressed, and downloads from the server account for 9", observation);
+        var observations = Manifest.Read(Path.Combine(directory, "manifest.json")).Observations;
+        Assert.Contains(observations, observation => observation.Contains("rounds had no participants", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -16,8 +16,9 @@ public sealed class StoredRunsTests : IDisposable
         var versions = Directory.GetDirectories(SourceTree.Path("tests/stored")).Where(folder => !File.Exists(Path.Combine(folder, "study.zip")));
         foreach (var hashes in versions.Order().Select(folder => Path.Combine(folder, "final-hashes.csv")))
         {
-            // The run "slots" has a known fault, so its later rounds differ. EarlierRunsTests resumes it.
-            foreach (var cells in File.ReadLines(hashes).Skip(1).Where(line => !line.Contains("/slots/")).Select(line => line.Split(',')))
+            // These runs have known faults, so their later rounds differ. EarlierRunsTests resumes "slots".
+            var sound = File.ReadLines(hashes).Skip(1).Where(line => !line.Contains("/slots/") && !line.StartsWith("feedback,", StringComparison.Ordinal));
+            foreach (var cells in sound.Select(line => line.Split(',')))
                 runs.Add(Path.GetRelativePath(SourceTree.Root, Path.Combine(Path.GetDirectoryName(hashes)!, cells[0])), cells[1]);
         }
 
@@ -40,6 +41,21 @@ public sealed class StoredRunsTests : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
+
+    [Integration]
+    [Theory]
+    [InlineData("fb81eb63")]
+    [InlineData("6918131")]
+    public void ARunWithAQuantisedDownlink_EndsWithTheCorrection_AndSaysSo(string version)
+    {
+        var directory = _folder.Copy(StoredData.Locate($"{version}/feedback"), "runs/name/id");
+
+        Simulator.Resume(directory, new Recorder(), CancellationToken.None);
+
+        var manifest = Manifest.Read(Path.Combine(directory, "manifest.json"));
+        Assert.Equal("complete", manifest.Status);
+        Assert.Contains(manifest.Findings, finding => finding.Text.Contains("the error of qsgd", StringComparison.Ordinal));
+    }
 
     [Fact]
     [Integration]

@@ -57,6 +57,7 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
             Rounds = experiment.Rounds,
             Classes = initial.Data.Train.Classes,
             SamplingRate = clients.SamplingRate,
+            ParticipationRate = clients.ParticipationRate,
             HasRealClients = experiment.Data.ExternalClients > 0,
             Graph = clients.Population.Graph,
             SubModels = SubModelSetup.Assign(experiment, model.Architecture, clients.Population),

@@ -2,7 +2,7 @@ using static Starling.Experiments.Setup.Algorithm.BookkeepingSetup;
 
 namespace Starling.Experiments.Setup.Algorithm;
 
-/// <summary>Settings that are known to make training diverge. They are named before round 1, and again if the loss grows.</summary>
+/// <summary>Settings that are known to make training diverge. They are named if the loss grows.</summary>
 internal static class Instabilities
 {
     // A step on a batch that is this many times smaller than the others is much noisier.
@@ -15,11 +15,11 @@ internal static class Instabilities
 
     /// <summary>Returns advice for a run whose loss grows, or null if no setting explains it.</summary>
     /// <param name="simulated">The samples of the simulated clients; null at a site.</param>
-    public static string? FindRemedy(Experiment experiment, LocalOptions local, int dim, FederatedData? simulated)
+    public static string? FindRemedy(Experiment experiment, LocalOptions local, FederatedData? simulated)
     {
         if (simulated?.Inspection?.LargeTargets is { } remedy)
             return $"{remedy} If that does not help, try a smaller local.learning_rate.";
-        var cause = DescribeZeroRate(experiment, local) ?? DescribeGrowingErrors(experiment, dim).FirstOrDefault()
+        var cause = DescribeZeroRate(experiment, local) ?? DescribeGrowingErrors(experiment).FirstOrDefault()
             ?? DescribeStrongDecay(experiment, local);
         if (cause is not null)
             return $"Check {cause}.";
@@ -32,7 +32,7 @@ internal static class Instabilities
     }
 
     /// <summary>Returns a note if the steps of some clients reach a very short last batch, or null.</summary>
-    public static string? DescribeShortBatches(Experiment experiment, ClientPartition partition)
+    private static string? DescribeShortBatches(Experiment experiment, ClientPartition partition)
     {
         var local = experiment.Local;
         if (local.BatchSize is not { } size || SamplingSetup.FindObstacle(experiment) is not null)
@@ -50,7 +50,7 @@ internal static class Instabilities
     }
 
     /// <summary>Returns a note if the learning rate becomes too small to correct the dual variables, or null.</summary>
-    public static string? DescribeStrongDecay(Experiment experiment, LocalOptions local)
+    private static string? DescribeStrongDecay(Experiment experiment, LocalOptions local)
     {
         if (!Declares(experiment, Bookkeeping.AddsDualMean))
             return null;
@@ -64,7 +64,7 @@ internal static class Instabilities
     }
 
     /// <summary>Returns a note if the algorithm would divide by a learning rate of 0, or null.</summary>
-    public static string? DescribeZeroRate(Experiment experiment, LocalOptions local)
+    private static string? DescribeZeroRate(Experiment experiment, LocalOptions local)
     {
         if (!Declares(experiment, Bookkeeping.DividesByRate))
             return null;
@@ -76,23 +76,18 @@ internal static class Instabilities
     }
 
     /// <summary>Returns notes on compression. An error that is fed back shrinks only if it is smaller than the vector.</summary>
-    public static IEnumerable<string> DescribeGrowingErrors(Experiment experiment, int dim)
+    public static IEnumerable<string> DescribeGrowingErrors(Experiment experiment)
     {
         List<(string Direction, CompressorSection Section)> links = [("down", experiment.Compression.Down)];
         var isBuiltIn = AlgorithmFacts.EntryOf(experiment).Compression == CompressionUse.Own;
-        if (isBuiltIn || experiment.Compression.Up.ErrorFeedback || Declares(experiment, Bookkeeping.FeedsErrorBack))
+        if (FeedsUplinkErrorBack(experiment))
             links.Add(("up", experiment.Compression.Up));
 
         var hasDuals = !isBuiltIn && Declares(experiment, Bookkeeping.TracksMean) && !Declares(experiment, Bookkeeping.FeedsErrorBack);
-
-        // Stochastic rounding of a dense vector to s levels has a squared relative error of about d/(6s²).
-        var levels = (int)Math.Ceiling(Math.Sqrt(dim / 6.0));
         const string problem = "the compression error can exceed the vector and is fed back, so training may diverge";
         foreach (var (direction, section) in links)
         {
             var kind = experiment.BuiltIn.FindCompressor(section);
-            if (kind == "qsgd" && section.Options.Integer("levels") < levels)
-                yield return $"compression.{direction}.levels: {problem}; use at least {2 * levels} levels for this model";
 
             // Error feedback in Python may be designed for this scale, as that of 1-bit Adam is.
             var mayNeedScale = direction == "up" && PlugInChecks.UsesInPython(experiment, "feeds_error_back");

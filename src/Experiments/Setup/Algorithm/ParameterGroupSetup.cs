@@ -19,13 +19,25 @@ internal static class ParameterGroupSetup
         CheckAlgorithm(experiment, problem, groups);
         var personal = problem.Parts?.Layout.Personal.Layout ?? new();
         var byTensor = AssignTensors(groups, ListTrainedTensors(problem, personal));
-        var decay = local.Optimizer?.Number("weight_decay") ?? local.WeightDecay;
+        var decay = GetDecay(local);
         return local with
         {
             SharedGroups = ParameterGroups.Create(problem.Layout, byTensor, decay),
             PersonalGroups = ParameterGroups.Create(personal, byTensor, decay),
         };
     }
+
+    /// <summary>Returns the weight decay that training adds to the gradient of the shared tensors, or null if it adds none.</summary>
+    public static ParameterGroups? FindGradientDecay(Experiment experiment, LocalOptions local, ParameterLayout layout)
+    {
+        var isDecoupled = local.Optimizer is { } section
+            ? new Optimizer(section, layout).DecouplesDecay
+            : AlgorithmFacts.EntryOf(experiment).DecouplesDecay;
+        var groups = local.SharedGroups ?? ParameterGroups.Create(layout, new Dictionary<string, OptionValues>(), GetDecay(local));
+        return groups.HasDecay && !isDecoupled ? groups : null;
+    }
+
+    private static double GetDecay(LocalOptions local) => local.Optimizer?.Number("weight_decay") ?? local.WeightDecay;
 
     private static void CheckAlgorithm(Experiment experiment, Problem problem, IReadOnlyList<OptionValues> groups)
     {

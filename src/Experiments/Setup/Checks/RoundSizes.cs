@@ -20,6 +20,22 @@ internal readonly record struct RoundSizes(int Least, int Most)
         };
     }
 
+    /// <summary>Whether an update can be stale, which also depends on the number of clients.</summary>
+    public static bool HasStaleUpdates(RunSetup setup)
+    {
+        if (!BookkeepingSetup.CanBeStale(setup.Experiment))
+            return false;
+        var (kind, _, _, options) = setup.Experiment.Schedule!;
+        if (kind == "rounds")
+            return setup.HasExternalClients || !setup.Time!.TakesAll;
+        var size = options.IntegerOrNull("size") ?? 1;
+        var concurrency = options.IntegerOrNull("concurrency") ?? setup.Clients;
+        return size < setup.Clients && concurrency > 1 && !(options["refill"] is "aggregation" && concurrency == size);
+    }
+
+    /// <summary>Returns what is aggregated and where, such as "updates" and "round".</summary>
+    public static (string Inputs, string Receiver) NameParts(RunSetup setup) => setup.IsGossip ? ("models", "node") : ("updates", "round");
+
     /// <summary>Returns the section that leaves nodes out of some rounds, or null if all take part in every round.</summary>
     public static string? FindCauseOfAbsence(RunSetup setup)
     {

@@ -5,7 +5,7 @@ namespace Starling.Experiments.Setup.Notes;
 /// <summary>Notes on compression and staleness that disturb an algorithm's <see cref="Bookkeeping"/>.</summary>
 internal static class BookkeepingNotes
 {
-    /// <summary>Returns notes on growing errors, and on client states from which the server's mean can drift.</summary>
+    /// <summary>Returns notes on client states from which the server's mean can drift.</summary>
     public static IEnumerable<RunFinding> Collect(RunSetup setup) =>
         [.. RunFinding.CreateAll(Severities.Warning, "bias", ListBiases(setup)), .. RunFinding.CreateNotes(ListRisks(setup))];
 
@@ -13,11 +13,8 @@ internal static class BookkeepingNotes
     {
         var experiment = setup.Experiment;
         var name = experiment.Algorithm.Name;
-        var growingErrors = Instabilities.DescribeGrowingErrors(experiment, setup.Problem.Layout.Dim);
-        foreach (var note in growingErrors)
-            yield return note;
-        var isPlugIn = AlgorithmFacts.IsPlugIn(AlgorithmFacts.EntryOf(experiment));
-        if (isPlugIn && new RunFacts(setup).WeighsStaleUpdates && setup.Runtime.HasClientState)
+        var hasOwnServer = AlgorithmFacts.HasOwnServer(AlgorithmFacts.EntryOf(experiment));
+        if (hasOwnServer && WeighsStaleUpdates(experiment) && RoundSizes.HasStaleUpdates(setup) && setup.Runtime.HasClientState)
         {
             yield return $"schedule.staleness: the weights scale every vector that {name} uploads; remove them if its server keeps a sum "
                 + "or mean of the clients' states";
@@ -36,7 +33,7 @@ internal static class BookkeepingNotes
                 + "the accuracy; use 32, or a secure_aggregation.range close to the largest element of a gradient";
         }
 
-        if (new RunFacts(setup).CanBeStale && Declares(experiment, Bookkeeping.DerivesStateChange))
+        if (RoundSizes.HasStaleUpdates(setup) && Declares(experiment, Bookkeeping.DerivesStateChange))
         {
             yield return $"schedule: with stale updates, the server's control variate of {name} drifts from the mean of the clients', "
                 + "which biases the result; use synchronous rounds, or scaffold";

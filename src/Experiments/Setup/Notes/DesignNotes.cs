@@ -8,10 +8,7 @@ internal static class DesignNotes
 
     public static IEnumerable<RunFinding> Collect(RunSetup setup)
     {
-        string?[] notes =
-        [
-            CheckGossip(setup), CheckNodeNames(setup), CheckCloud(setup), CheckInitialModels(setup.Experiment), .. CheckAssignments(setup),
-        ];
+        string?[] notes = [CheckGossip(setup), CheckCloud(setup), CheckInitialModels(setup.Experiment), .. CheckAssignments(setup)];
         return RunFinding.CreateAll(Severities.Misleading, "design", notes);
     }
 
@@ -22,11 +19,7 @@ internal static class DesignNotes
     private static string? CheckGossip(RunSetup setup)
     {
         const string Consequence = "so no node can reach the averaged model that is evaluated";
-        if (setup.Mixing is not { IsIsolated: false } mixing || setup.NewExchanges is not null)
-            return null;
-        if (setup.Experiment.BuiltIn.Participation == "uniform" && RoundSizes.MostUpdates(setup) == 1)
-            return $"participation: one node per round has nobody to communicate with, {Consequence}; select more nodes";
-        if (mixing.IsFixed)
+        if (setup.Mixing is not { IsIsolated: false, IsFixed: false } mixing || setup.NewExchanges is not null)
             return null;
         var rounds = setup.Experiment.Rounds;
         if (mixing.Period.Count > 1)
@@ -49,16 +42,6 @@ internal static class DesignNotes
         }
 
         return $"topology: the random graphs of the first {rounds} rounds do not connect the nodes, {Consequence}; use more edges";
-    }
-
-    private static string? CheckNodeNames(RunSetup setup)
-    {
-        if (setup is not { Experiment.Topology: { } topology, Data.ClientNames: { } clients })
-            return null;
-        if (ClientOrder.ChoosePlacement(setup.Experiment) != NodePlacement.Index)
-            return null;
-        var kind = setup.Experiment.Catalogue.Topologies.Named(topology.Kind);
-        return kind.Options.Contains(NodeMatching.Option) ? NodeMatching.DescribeMismatch(setup.NodeNames, clients) : null;
     }
 
     private static string? CheckCloud(RunSetup setup) =>

@@ -12,25 +12,12 @@ internal static class KeyNotes
 
     private static IEnumerable<string> DescribeOtherKeys(RunSetup setup)
     {
-        var experiment = setup.Experiment;
-        if (experiment.HasExternalClients && experiment.Federation.MinClients is var replies
-            && RoundSizes.MostUpdates(setup) is var most && replies > most)
-        {
-            yield return $"federation.min_clients: {most} clients cannot send {replies} replies, so a round needs replies from all of them";
-        }
-
-        if (AlgorithmFacts.LateSteps(experiment) is > 0 and var late && experiment.Algorithm.Options.NumberOrNull("alpha") == 0)
-        {
-            yield return $"algorithm.alpha: with 0, the changes that the last {late} steps of a round make to the exchanged "
-                + "fragment are lost";
-        }
-
         var personal = NamePersonalKey(setup);
         if (setup is { HasPersonalPart: true, IsGossip: true, HasExternalClients: true })
             yield return $"{personal}: a node's personal part is not sent to its neighbours, but it is sent to the server for evaluation";
         if (setup is { NeedsProbabilities: true, HasExternalClients: true })
             yield return "algorithm.weighting: inverse_probability assumes that every external client replies before the deadline";
-        foreach (var note in OfSteps(experiment, AlgorithmFacts.EntryOf(experiment), setup.Clients).Concat(OfSecureSums(setup)))
+        foreach (var note in OfSecureSums(setup))
             yield return note;
     }
 
@@ -97,18 +84,6 @@ internal static class KeyNotes
         {
             yield return "secure_aggregation: the server computes the updates of simulated clients itself, so they do not help to hide "
                 + "those of external clients";
-        }
-    }
-
-    private static IEnumerable<string> OfSteps(Experiment experiment, AlgorithmEntry entry, int clients)
-    {
-        if (experiment is { BuiltIn.Model: "subspace", Model.Init.Word: "zeros" })
-            yield return "model.init: a subspace model initialised with zeros has a zero gradient, so it will not train";
-        if (entry.IsAsynchronous && experiment.Local.Schedule?.Any(option => option is ("total", null)) == true
-            && experiment.Algorithm.Options.IntegerOrNull("events_per_round") is { } events && events != clients)
-        {
-            yield return $"local.schedule: the schedule counts a node's steps and ends after {experiment.Rounds} of about "
-                + $"{(long)experiment.Rounds * events / clients}; set total to the number of steps";
         }
     }
 }

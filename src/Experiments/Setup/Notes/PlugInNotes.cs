@@ -3,9 +3,6 @@ namespace Starling.Experiments.Setup.Notes;
 /// <summary>Notes on a plug-in that depend on the whole set-up.</summary>
 internal static class PlugInNotes
 {
-    // Parameters; 40 MB.
-    private const int LargeBase = 10_000_000;
-
     /// <summary>Returns what the user should know about the plug-in in this experiment.</summary>
     public static IEnumerable<RunFinding> Collect(RunSetup setup)
     {
@@ -17,21 +14,13 @@ internal static class PlugInNotes
             .. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, [.. PlugInChecks.ListNotes(setup.Experiment), .. ofCode]),
             .. RunFinding.CreateNotes([.. module?.Notes.Except(ofCode) ?? [], .. DescribeAveragedBuffers(setup)]),
             .. RunFinding.CreateAll(Severities.Misleading, Topics.PlugIn, setup.Architecture.Findings),
-            .. RunFinding.CreateNotes(DescribeKeys(setup)),
+            .. RunFinding.CreateNotes(DescribeDecay(setup)),
         ];
     }
 
-    private static IEnumerable<string> DescribeKeys(RunSetup setup)
+    private static IEnumerable<string> DescribeDecay(RunSetup setup)
     {
         var (experiment, module) = (setup.Experiment, setup.Architecture.Module);
-        if (experiment is { Model.Buffers: not null, Bilevel: null } && setup.Architecture.Buffers.Count == 0)
-            yield return "model.buffers: has no effect, because training changes no buffer of this module";
-        if (module?.Recipe is not null && setup.Problem.Parts?.Layout.Frozen.Dim is > LargeBase and var frozen)
-        {
-            yield return $"model.parts.frozen: the engine holds and stores {4L * frozen / 1_000_000} MB of frozen parameters; to avoid "
-                + "that, set requires_grad to False for them in a starling.Task";
-        }
-
         var decays = experiment.Local.WeightDecay > 0 || experiment.Local.Optimizer?.NumberOrNull("weight_decay") > 0;
         var unused = module?.Unused.Where(name => setup.Problem.Layout.Slots.Any(slot => slot.Name == name)).ToArray() ?? [];
         if (decays && unused.Length > 0)

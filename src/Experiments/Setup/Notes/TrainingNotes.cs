@@ -10,9 +10,6 @@ internal static class TrainingNotes
     {
         if (setup.Problem.Parts is { HasAdapters: true } parts && AdapterSetup.NoteOf(parts.Layout) is { } note)
             yield return note;
-        var run = new RunFacts(setup);
-        if (run.Experiment.Local.Schedule?.IntegerOrNull("warmup") > run.ScheduleLength && !run.Algorithm.IsAsynchronous)
-            yield return $"local.schedule.warmup: {run.DescribeScheduleEnd()}, before the learning rate reaches its full value";
     }
 
     private static IEnumerable<string> DescribeOutputs(RunSetup setup)
@@ -23,18 +20,6 @@ internal static class TrainingNotes
         {
             yield return $"evaluation.personalised: without it, only one of the models of {name} is evaluated; "
                 + "set it to true, with client_test_fraction: 0.2";
-        }
-
-        if (experiment.Output.State && setup.Runtime.Federated is { ReportsState: false })
-        {
-            yield return $"output.state: {name} reports no state, so state.npz has no arrays unless local training reports some, such as "
-                + "local_rate";
-        }
-
-        if (experiment.Evaluation.NodeSamples is { } samples && NodeSampling.ExplainNoEffect(setup, samples) is null)
-        {
-            yield return $"{NodeSampling.Key}: mean_node_accuracy is estimated from {samples} of the {setup.Data.Test!.Count} test samples "
-                + "per node.";
         }
     }
 
@@ -58,11 +43,5 @@ internal static class TrainingNotes
         var local = setup.Experiment.Local;
         if (setup.Data.Train.Task?.Loaders.FirstOrDefault(loader => loader.BatchSize != local.BatchSize) is { } other)
             yield return $"local.batch_size: this key replaces the batch size {other.BatchSize} of the task's training loader";
-        if (local is { Shuffle: false, Steps: { } steps, BatchSize: { } size }
-            && Enumerable.Range(0, setup.ClientsWithData).Any(client => setup.Data.Partition.Count(client) > (long)steps * size))
-        {
-            yield return $"local.shuffle: without shuffling, every round uses only a client's first {steps * size} samples; "
-                + "shuffle them, or use local.epochs";
-        }
     }
 }

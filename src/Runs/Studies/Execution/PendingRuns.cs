@@ -29,6 +29,10 @@ internal sealed class PendingRuns(string folder)
         AtomicFile.Write(Locate(run), $"{id}\n");
     }
 
+    /// <summary>Returns the manifests that were recorded when runs were submitted.</summary>
+    public Manifest[] ListManifests() =>
+        Directory.Exists(_records) ? [.. Directory.GetFiles(_records, "*.json", SearchOption.AllDirectories).Select(Manifest.Read)] : [];
+
     public void Remove(PlannedRun run)
     {
         if (Directory.Exists(_records))

@@ -7,15 +7,17 @@ namespace Starling.Runs.Studies.Execution;
 /// <param name="former">The study in it.</param>
 internal sealed class StudyDefaults(string folder, StudyFile former, IReadOnlyList<DefaultChange> changes)
 {
+    private const int FirstDerivingFormat = 12;
+
     private readonly HashSet<DefaultChange> _kept = [];
-    private readonly Dictionary<(string Name, DefaultChange Change), bool> _isEarlier = [];
+    private readonly Dictionary<StoredRun, MapNode> _files = [];
 
     /// <summary>After <see cref="Find"/>, the note on what is kept, or null.</summary>
     public string? Note
     {
         get
         {
-            var kept = changes.Where(_kept.Contains).Select(change => $"{change.Key}: {change.EarlierValue}");
+            var kept = changes.Where(_kept.Contains).Select(change => $"{change.Key}: {change.EarlierValue}").Distinct();
             return _kept.Count == 0 ? null : $"Defaults have changed since this study started, and it keeps {RunInput.JoinLabels(kept)}. "
                 + "To use the current ones, choose another directory with --out.";
         }
@@ -23,36 +25,69 @@ internal sealed class StudyDefaults(string folder, StudyFile former, IReadOnlyLi
 
     private StoredRun[] Runs => field ??= [.. new KnownRuns(folder).All, .. new KnownRuns(Path.Combine(folder, Study.TrialFolder)).All];
 
+    // Until a run on a server is fetched, the directory has at most its manifest.
+    private Manifest[] Submitted => field ??= new PendingRuns(folder).ListManifests();
+
+    /// <summary>Whether an arm started before defaults were derived, and before misleading experiments were rejected.</summary>
+    public bool PredatesDerivedDefaults(string arm, Experiment experiment) =>
+        ListRuns(arm, experiment).Any(run => Releases.IsBefore(run.Manifest.Version, DefaultChange.Derived))
+        || (IsStored(arm) && HasEarlierRemoteRuns());
+
     /// <summary>Returns the changes whose earlier values an experiment of an arm gets.</summary>
     /// <param name="isSet">Whether the user has set a dotted key.</param>
     public DefaultChange[] Find(string arm, Experiment experiment, Func<string, bool> isSet)
     {
-        // An added arm must have the same samples and scores as the others, but it trains with today's defaults.
-        var isAdded = former.Arms.All(stored => stored.Name != arm);
+        var own = ListRuns(arm, experiment);
         DefaultChange[] found =
         [
             .. from change in changes
-               where !isAdded || Configuration.IsIn(change.Key, "data") || Configuration.IsIn(change.Key, "evaluation")
-               where change.Matters(experiment) && !isSet(change.Key) && IsEarlier(experiment.Name, change)
+               where change.Matters(experiment) && (change.AppliesIfSet || !isSet(change.Key))
+               where change == DefaultChange.Placement ? ShufflesNodes(experiment, own, isSet) : IsEarlier(change, arm, own)
                select change,
         ];
         _kept.UnionWith(found);
         return found;
     }
 
-    private bool IsEarlier(string name, DefaultChange change)
+    // An arm that has not started follows the rest of its study. An added one has no runs to follow.
+    private StoredRun[] ListRuns(string arm, Experiment experiment)
     {
-        if (_isEarlier.TryGetValue((name, change), out var isEarlier))
-            return isEarlier;
-
-        // An arm that has not started follows the rest of its study.
-        var own = Array.FindAll(Runs, run => run.Manifest.Name == name);
-        var runs = own.Length > 0 ? own : Runs;
-        return _isEarlier[(name, change)] = runs.Any(run => Releases.IsBefore(run.Manifest.Version, change.Release))
-            && !runs.Any(run => UsesCurrentDefault(ExperimentFile.ParseUnchecked(run.Text), change));
+        if (!IsStored(arm))
+            return [];
+        var own = Array.FindAll(Runs, run => run.Manifest.Name == experiment.Name);
+        return own.Length > 0 ? own : Runs;
     }
 
-    // A server records the earlier value itself for the runs that such a study submits.
-    private static bool UsesCurrentDefault(MapNode file, DefaultChange change) =>
-        change.IsRecordedIn(file) && (file.Find(change.Key.Split('.')) as ScalarNode)?.Text != change.EarlierValue;
+    private bool IsStored(string arm) => former.Arms.Any(stored => stored.Name == arm);
+
+    private bool HasEarlierRemoteRuns() => (Runs.Length == 0 && former.Format < FirstDerivingFormat)
+        || Submitted.Any(manifest => Releases.IsBefore(manifest.Version, DefaultChange.Derived));
+
+    // An added arm must have the same samples and scores as the others, but it trains with today's defaults.
+    private bool IsEarlier(DefaultChange change, string arm, StoredRun[] own)
+    {
+        var isShared = change.Key.Split('.')[0] is "data" or "evaluation" or "attack";
+        if (change.Release == DefaultChange.Derived && (isShared || IsStored(arm)) && HasEarlierRemoteRuns())
+            return true;
+        return (isShared ? Runs : own).Any(run => Releases.IsBefore(run.Manifest.Version, change.Release) && !HasOtherValue(run, change));
+    }
+
+    // The data stays in the order of the clients, so a graph without stored runs is shuffled too.
+    private bool ShufflesNodes(Experiment experiment, StoredRun[] own, Func<string, bool> isSet)
+    {
+        var earlier = Array.FindAll(own, run => ReadValue(run, "topology.kind") == experiment.Topology!.Kind);
+        if (earlier.Length > 0)
+            return earlier.Any(run => DefaultChange.Placement.IsEarlierIn(ReadFile(run)));
+        var isEarlier = Runs.Any(run => Releases.IsBefore(run.Manifest.Version, DefaultChange.Placement.Release)) || HasEarlierRemoteRuns();
+        return isEarlier && !isSet(DerivedDefaults.Order);
+    }
+
+    // Before a release, some builds already recorded its default.
+    private bool HasOtherValue(StoredRun run, DefaultChange change) =>
+        change == DefaultChange.Backend && ReadValue(run, change.Key) is { } value && value != change.EarlierValue;
+
+    private string? ReadValue(StoredRun run, string key) => (ReadFile(run).Find(key.Split('.')) as ScalarNode)?.Text;
+
+    private MapNode ReadFile(StoredRun run) =>
+        _files.TryGetValue(run, out var file) ? file : _files[run] = ExperimentFile.ParseUnchecked(run.Text);
 }

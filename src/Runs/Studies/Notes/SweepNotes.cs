@@ -13,7 +13,6 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
         .. FindingNotes.Collect(sweep.Comparisons),
         .. IdenticalTraining.CompareSettings(sweep),
         .. StudyNote.RankAll(NoteRank.Confounded, DescribeCommonBaseline()),
-        .. PlacementNotes.Collect([.. sweep.Results.Select(result => result.Arm)]),
         .. StudyNote.RankAll(NoteRank.Detail, DescribeUnusedKeys()),
         .. StudyNote.RankAll(NoteRank.Confounded, DescribeUnequalRounds()),
         .. OfSettings(),

@@ -88,7 +88,7 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
             yield return $"More than one setting differs from {Baseline.Name}, so a gap may come from {string.Join(" or ", clauses)}.";
     }
 
-    // Leaves out what was tuned, what only affects the measurement, and what an algorithm requires.
+    // Leaves out what was tuned, what only affects the measurement, and what an algorithm or a partition requires.
     private string[] ListDifferences(Arm arm)
     {
         Arm[] pair = [Baseline, arm];
@@ -100,6 +100,9 @@ internal sealed class VerdictNotes(ArmComparison comparison, StudyNumbers number
             ignored.Add("topology");
         if (pair.Count(one => one.Runs[0].BuiltInAlgorithm?.Compression == CompressionUse.Own) == 1)
             ignored.Add("compression.up");
+        if (Configuration.Differ("data.partition.kind", arm.Keys, Baseline.Keys)
+            || Configuration.Differ("data.groups", arm.Keys, Baseline.Keys))
+            ignored.Add(DerivedDefaults.Order);
         var names = ArmDifferences.Find(pair, [.. ignored]).Select(difference => difference.Name);
         return Configuration.Differ("algorithm.name", arm.Keys, Baseline.Keys) ? [.. names.Union(["algorithm"])] : [.. names];
     }

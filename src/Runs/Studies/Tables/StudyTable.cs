@@ -35,6 +35,7 @@ internal sealed class StudyTable : IStudyTable
             new(comparison.Measure.Title, IsText: false, Result),
             several ? new($"vs {Escapes.OneLine(baseline.Name)}", IsText: false, Difference) : null,
             several ? new("", IsText: true, row => row.Wording) : null,
+            .. DerivedColumns.ListKeys(comparison.Results).Select(CreateDerivedColumn),
         ];
         Column?[] costs =
         [
@@ -94,7 +95,7 @@ internal sealed class StudyTable : IStudyTable
     public override string ToString()
     {
         var columns = _columns;
-        while (columns.Length > LeastColumns && WidthOf(columns) > TableWidth)
+        while (columns.Length > LeastColumns && !columns[^1].IsRequired && WidthOf(columns) > TableWidth)
             columns = columns[..^1];
         var hasKeyTables = Comparison.Rows.Count > 2;
         var keys = hasKeyTables ? KeyTables() : [];
@@ -139,6 +140,12 @@ internal sealed class StudyTable : IStudyTable
         var comments = string.Concat(Notes.Append(Caption).Select(note => $"% {Escapes.OneLine(note)}\n"));
         return $"{new OtherMetrics(Results).StackLatex(main)}\n{comments}";
     }
+
+    private Column CreateDerivedColumn(string key) => new(DerivedColumns.GetTitle(key), IsText: false, row =>
+        DerivedColumns.FormatCell(Results.First(result => ReferenceEquals(result.Row, row)).Arm, key) ?? NumberFormat.Missing)
+    {
+        IsRequired = true,
+    };
 
     // There is no column of verdicts, so what replaces a verdict goes into that of the differences.
     private static string LatexCell(ArmRow row, Column column, int place, bool isBest) => (place, Escapes.Latex(column.Cell(row))) switch
@@ -205,5 +212,7 @@ internal sealed class StudyTable : IStudyTable
     private sealed record Column(string Heading, bool IsText, Func<ArmRow, string> Cell)
     {
         public bool MayBeBound { get; init; }
+
+        public bool IsRequired { get; init; }
     }
 }

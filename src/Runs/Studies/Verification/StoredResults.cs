@@ -95,12 +95,14 @@ internal static partial class StoredResults
     private static (double? Value, bool IsRequired)[] NumbersOf(ArmRow row, ArmComparison comparison)
     {
         var (unit, baseline, difference) = (comparison.Measure.IsShare ? 100 : 1, comparison.Rows[0], row.Difference);
+        var keys = comparison.Results.First(result => ReferenceEquals(result.Row, row)).Arm.Keys;
         var (isOfSeeds, hasInterval) = (row.Mean is not null && row.Seeds > 1, !row.HasTooFewSeeds(difference));
         return
         [
             (unit * row.Mean, true), (isOfSeeds ? unit * row.Deviation : null, true),
             (row.Unusable?.Count, false), (row.Unusable?.Seeds, false),
             (unit * difference?.Mean, !row.IsSame), (unit * difference?.Low, hasInterval), (unit * difference?.High, hasInterval),
+            .. DerivedColumns.ListKeys(comparison.Results).Select(key => (Setting.NumberOf(Configuration.ValueOf(key, keys)), false)),
             (row.RoundsToTarget, false), (row.Reached, false), (row.Seeds, false),
             (row.Bytes / baseline.Bytes, false), (row.Gradients / baseline.Gradients, false),
         ];

@@ -7,8 +7,8 @@ public sealed class RemoteWarningTests(ServedFolder served) : IClassFixture<Serv
         """
         rounds: 8
         data: { source: digits, clients: 4, train_samples: 200 }
-        model: { kind: mlp, hidden: [4], init: zeros }
-        local: { steps: 1, batch_size: 16, learning_rate: 0.1 }
+        model: { kind: linear, init: zeros }
+        local: { steps: 1, batch_size: 16, learning_rate: 1e-60 }
 
         """;
 

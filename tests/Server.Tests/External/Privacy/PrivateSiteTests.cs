@@ -167,7 +167,7 @@ public sealed class PrivateSiteTests : IAsyncLifetime
     [InlineData("local.privacy.clip", "local.privacy.clip=1e-30")]
     [InlineData("local.privacy.sampling", "local.privacy.sampling=shuffled", "local.privacy.accounting=none")]
     [InlineData("local.steps", "local.steps=null", "local.epochs=2000000000", "local.batch_size=1")]
-    [InlineData("local.optimizer", "local.optimizer={kind: adam}")]
+    [InlineData("local.optimizer", "local.optimizer={kind: adam, keep_state: false}")]
     [InlineData("algorithm.name", "algorithm={name: fedau}", "local.privacy=null")]
     [InlineData("compression.up.kind", "compression.up.kind=sign")]
     [InlineData("statistics", "data.external_clients=2", "data.normalise=true", "local.privacy=null")]

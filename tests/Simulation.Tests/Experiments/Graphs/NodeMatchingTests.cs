@@ -20,14 +20,14 @@ public sealed class NodeMatchingTests : IDisposable
     [InlineData("graphml", "dfedavg")]
     [InlineData("gml", "dfedsam")]
     [InlineData("graphml", "ad_psgd")]
-    public void ByPosition_AnotherOrderIsMisleading(string format, string algorithm)
+    public void ByPosition_AnotherOrderIsRejected_UnlessThePlacementIsWritten(string format, string algorithm)
     {
-        var setup = Simulator.Load(Describe(algorithm, WriteStar(format, "north", "south", "east", "west"), "position"));
+        var experiment = Describe(algorithm, WriteStar(format, "north", "south", "east", "west"), "position");
 
-        var finding = Assert.Single(SetupFindings.Collect(setup), finding => finding.Topic == "design");
-        Assert.Equal("misleading", finding.Severity);
-        Assert.EndsWith("the client 'east.csv' is the node 'north'; set topology.match: names", finding.Text);
-        Assert.Contains(finding.Text, setup.PlanNotes);
+        var error = Assert.Throws<InputException>(() => Simulator.Load(experiment));
+
+        Assert.Contains("the client 'east.csv' is the node 'north'; set topology.match: names, or topology.placement: index", error.Message);
+        Assert.Empty(DesignNotes.Collect(Simulator.Load(experiment.With("topology.placement", "index"))));
         Assert.Empty(DesignNotes.Collect(Simulator.Load(Describe(algorithm, WriteStar(format, _sites), "position"))));
     }
 
@@ -42,17 +42,18 @@ public sealed class NodeMatchingTests : IDisposable
         Assert.Equal(numbered, Train(Describe(algorithm, WriteStar("graphml", "west", "east", "south", "north"), "names")));
         Assert.Equal(numbered, Train(Describe(algorithm, WriteStar("gml", "south", "west", "north", "east"), "names")));
         Assert.Equal(numbered, Train(Describe(algorithm, _folder.Write("a.edges", "west,north\nnorth,south\nnorth,east.csv\n"), "names")));
-        Assert.NotEqual(numbered, Train(Describe(algorithm, WriteStar("graphml", "north", "south", "east", "west"), "position")));
+        var byPosition = Describe(algorithm, WriteStar("graphml", "north", "south", "east", "west"), "position");
+        Assert.NotEqual(numbered, Train(byPosition.With("topology.placement", "index")));
     }
 
     [Theory]
     [InlineData("north,West\nnorth,east\nnorth,south\n", "the client 'east.csv' is the node 'West'; set topology.match: names")]
     [InlineData("north,east\nnorth,south\nnorth,centre\n", "the client 'east.csv' is the node 'centre' and not 'east'; give each node")]
-    public void ByPosition_ANodeWithAnotherClientsName_IsMisleading(string edges, string text)
+    public void ByPosition_ANodeWithAnotherClientsName_IsRejected(string edges, string text)
     {
-        var setup = Simulator.Load(Describe("dfedsam", _folder.Write("a.edges", edges), "position"));
+        var experiment = Describe("dfedsam", _folder.Write("a.edges", edges), "position");
 
-        Assert.Contains(text, Assert.Single(DesignNotes.Collect(setup)).Text);
+        Assert.Contains(text, Assert.Throws<InputException>(() => Simulator.Load(experiment)).Message);
     }
 
     [Fact]

@@ -40,9 +40,11 @@ public sealed partial class DefaultsTests
         .. from line in listed.Except(current)
            let parts = line.Split(Separator, 2)
            let key = parts[0].Split(' ')[0]
-           where !changes.Any(change => change.Key == key && (change.EarlierValue == parts[1] || parts[1].StartsWith('(')))
+           where !changes.Any(change => Configuration.IsIn(key, change.Key) && (IsEqual(change.EarlierValue, parts[1]) || parts[1].StartsWith('(')))
            select line,
     ];
+
+    private static bool IsEqual(string one, string other) => one == other || Setting.NumberOf(one) is { } number && number == Setting.NumberOf(other);
 
     // A default that depends on other keys is described in words, in brackets.
     private static List<string> ListDeclared(JsonNode? node, string key, string kinds)

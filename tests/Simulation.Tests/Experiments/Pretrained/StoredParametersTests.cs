@@ -48,7 +48,7 @@ public sealed class StoredParametersTests : IDisposable
     public void SafeTensors_OfARun_AreWhereItEnded()
     {
         var first = new Recorder();
-        first.Run(Load("zeros"));
+        first.Run(Load("kaiming_uniform"));
         File.Copy(Path.Combine(first.Directory, "model.safetensors"), _folder["m.safetensors"]);
         using var npz = NpzReader.Open(Path.Combine(first.Directory, "model.npz"));
 

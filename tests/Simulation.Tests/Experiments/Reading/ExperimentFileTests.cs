@@ -19,7 +19,7 @@ public sealed class ExperimentFileTests
         Assert.Equal("none", experiment.Compression.Up.Kind);
         Assert.Equal("full", experiment.Participation.Kind);
         Assert.Null(experiment.Topology);
-        Assert.Equal(new EvaluationSection(1, "test", "uniform", 10_000, null, null, null, PerClient: false, false, 0, null), experiment.Evaluation);
+        Assert.Equal(new EvaluationSection(1, "test", "samples", 10_000, null, null, null, PerClient: false, false, 0, null), experiment.Evaluation);
         Assert.Equal(new OutputSection(Path.GetFullPath("runs"), false, false, false, false, 2), experiment.Output);
     }
 

@@ -3,7 +3,6 @@ namespace Starling.Simulation.Tests.Experiments.Reading;
 public sealed class RobustnessRulesTests
 {
     [Theory]
-    [InlineData("aggregation.kind=median", "algorithm.weighting: median needs equally weighted updates, but fedavg has weighting: samples; use uniform")]
     [InlineData("attack={ kind: ipm, count: 1 }", "algorithm.weighting: ipm needs equally weighted updates, but fedavg has weighting: samples; use uniform")]
     [InlineData("aggregation={ kind: krum, attackers: 2 }", "aggregation.attackers: 2 attackers need at least 7 updates, but a round has 6; use at most 1")]
     [InlineData("aggregation={ kind: multi_krum, attackers: 1, select: 6 }", "aggregation.select: selecting 6 of 6 updates would include Byzantine ones; use at most 5")]

@@ -93,7 +93,6 @@ public sealed class SecureRulesTests
 
     [Theory]
     [InlineData("bits: with 129 participants, each has only ±127 quantization levels", "secure_aggregation.bits=16", "data={ source: digits, clients: 129 }")]
-    [InlineData("max_samples: has no effect, because updates are not weighted", "secure_aggregation.max_samples=5", "algorithm.weighting=uniform")]
     [InlineData("simulated clients itself, so they do not help to hide", Outside, "algorithm.weighting=uniform")]
     public void WhatMaySurprise_IsNoted(string note, params string[] sets) => Assert.Contains(
         ExperimentSetup.Load(Digits.Of("fedavg", [Secure, .. sets])).Notes, found => found.Contains(note, StringComparison.Ordinal));

@@ -40,7 +40,7 @@ public sealed class ExperimentDesignTests : IDisposable
         var data = $"data={{ source: csv, path: {path}, clients: 4, test_fraction: 0, partition: {{ kind: contiguous }} }}";
 
         AssertNote("the clients of width 1 hold only 2 of 4 classes", Load("heterofl", data, TwoWidths));
-        AssertNote("no training sample has class 1, 3", Load("fedavg", data, "data.groups={ count: 2, by: labels }"));
+        AssertNote("no training sample has class 1, 3", Load("fedavg", data, "data.order=index", "data.groups={ count: 2, by: labels }"));
     }
 
     [Fact]
@@ -79,7 +79,6 @@ public sealed class ExperimentDesignTests : IDisposable
     {
         AssertNote("only the first 5 of 6 graphs, which do not connect", LoadRing("sequence", "", "5,{0},{1}"));
         AssertNote("do not connect the nodes", Load("dfedavg", "topology={ kind: erdos-renyi, p: 0.001, redraw_every: 2 }"));
-        AssertNote("nobody to communicate with", Load("dfedavg", "participation={ kind: uniform, count: 1 }"));
         AssertNote("the cloud never aggregates", Load("fedavg", "hierarchy={ edge_servers: 2, cloud_every: 6 }"));
         Assert.Empty(DesignNotes.Collect(LoadRing("sequence", "", "4,{0},{1}")));
         Assert.Empty(DesignNotes.Collect(Load("fedavg", "hierarchy={ edge_servers: 2, cloud_every: 5 }")));

@@ -5,7 +5,7 @@ namespace Starling.Simulation.Tests.Experiments.Setup;
 
 /// <summary>
 /// What files of experiments resolved to when they were written: tests/stored/experiment-hashes.csv, whose lines never change. A key that
-/// came later, and is not marked so (<see cref="Option.IsLater"/>), changes them.
+/// came later, and is not marked so (<see cref="Option.IsLater"/>), changes them. So does a default that has changed without a migration.
 /// </summary>
 [Integration]
 public sealed class ExperimentHashesTests
@@ -17,7 +17,7 @@ public sealed class ExperimentHashesTests
     public void FilesResolveToTheSameText_ForEver()
     {
         var known = File.ReadLines(_list).Skip(1).Select(line => line.Split(',')).ToDictionary(cells => cells[0], cells => cells[1]);
-        var found = Files().ToDictionary(file => file, Resolved);
+        var found = Files().ToDictionary(file => file, file => Resolve(file, known.GetValueOrDefault(file)));
         if (Environment.GetEnvironmentVariable("UPDATE_SNAPSHOTS") == "1")
             File.AppendAllLines(_list, found.Where(file => known.TryAdd(file.Key, file.Value)).Select(file => $"{file.Key},{file.Value}"));
 
@@ -32,9 +32,18 @@ public sealed class ExperimentHashesTests
         .Where(file => file is not ("examples/fashion-mnist.yaml" or "examples/language-model/shakespeare.yaml"))
         .Order(StringComparer.Ordinal);
 
-    private static string Resolved(string file)
+    // A line may be older than a default. A continued study then keeps the earlier ones, with or without shuffled nodes.
+    private static string Resolve(string file, string? known)
     {
-        var experiment = ExperimentFile.Load(SourceTree.Path(file)) with { Device = "cpu", Parallelism = 2 };
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(ExperimentSetup.Load(experiment).File.Text)));
+        var path = SourceTree.Path(file);
+        var experiment = ExperimentFile.Load(path) with { Device = "cpu", Parallelism = 2 };
+        DefaultChange[] earlier = [.. DefaultChange.All.Where(change => change.Matters(experiment) && !ExperimentFile.HasKey(path, [], change.Key))];
+        var current = Hash([]);
+        return current != known && earlier.Length > 0 && (Hash(earlier) == known || Hash([.. earlier.Except([DefaultChange.Placement])]) == known)
+            ? known
+            : current;
+
+        string Hash(DefaultChange[] kept) =>
+            Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(ExperimentSetup.Load(DefaultChange.Keep(experiment, kept)).File.Text)));
     }
 }

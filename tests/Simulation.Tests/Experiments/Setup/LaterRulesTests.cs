@@ -26,7 +26,7 @@ public sealed class LaterRulesTests : IDisposable
         var stored = ExperimentSetup.Load(ExperimentFile.LoadStored(file, catalogue: null));
 
         Assert.Equal(fault, Assert.Single(refused.Faults));
-        Assert.Contains($"A new run would be rejected: {fault}", stored.Notes);
+        Assert.Contains($"A new run would be rejected: {fault.Replace("attack.count", "attack.clients")}", stored.Notes);
     }
 
     [Theory]

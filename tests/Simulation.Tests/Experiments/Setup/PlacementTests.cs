@@ -5,7 +5,6 @@ namespace Starling.Simulation.Tests.Experiments.Setup;
 public sealed class PlacementTests : IDisposable
 {
     private const string OneClass = "data={ source: digits, train_samples: 300, clients: 12, partition: { kind: pathological, classes_per_client: 1 } }";
-    private const string Attack = "attack={ kind: label_flip, count: 2 }";
     private const string Isolated = "topology={ kind: isolated }";
 
     private readonly TempFolder _folder = new();
@@ -79,60 +78,14 @@ public sealed class PlacementTests : IDisposable
         Assert.True(accuracies[0] > accuracies[1] && accuracies[1] > accuracies[2], string.Join(' ', accuracies));
     }
 
-    [Theory]
-    [InlineData(true, "topology={ kind: torus }")]
-    [InlineData(true, "topology={ kind: pairs, order: circle }")]
-    [InlineData(true, "data.partition={ kind: iid }", "data.groups={ count: 2, by: labels }")]
-    [InlineData(true, "data.groups={ count: 2, by: labels }")]
-    [InlineData(true, "algorithm={ name: ad_psgd }", "local.steps=1")]
-    [InlineData(false, "data.partition={ kind: iid }")]
-    [InlineData(false, "data.order=index")]
-    [InlineData(false, "data.order=random")]
-    [InlineData(false, "topology.placement=index")]
-    [InlineData(false, "topology={ kind: pairs }")]
-    [InlineData(false, Isolated)]
-    public void TheNodes_AreShuffledByDefault_OnlyIfTheDataFollowsTheIndex(bool isShuffled, params string[] sets)
-    {
-        var setup = Load(sets);
-
-        Assert.Equal(isShuffled, setup.Mixing!.ClientAt is not null);
-        Assert.Equal(isShuffled, setup.File.Text.Contains("shuffled-nodes", StringComparison.Ordinal));
-        Assert.Empty(OrderNotes.Collect(setup));
-    }
-
     [Fact]
-    public void TheDefaultShuffle_IsTheRandomPlacement_AlsoForAWalk()
+    public void TheDefault_IsTheIndex_AndAWalkFollowsAPlacement()
     {
         string[] walk = ["algorithm={ name: fedavg }", "participation={ kind: walk }"];
 
-        Assert.Equal(Load(Place("random")).Mixing!.ClientAt, Load().Mixing!.ClientAt);
-        Assert.Equal(Graph.From(Load().Mixing!.First).Edges, Load(walk).Problem.Graph!.Edges);
-        Assert.Equal([1, 11], Load([.. walk, "participation.start=3"]).Problem.Graph!.Neighbours(0));
-    }
-
-    [Theory]
-    [InlineData("attack={ kind: label_flip, clients: [0] }")]
-    [InlineData("local.partial_work={ per_client: [1, 1, 1, 1, 1, 1, 3, 3, 3, 3, 3, 3] }")]
-    public void WithASecondKeyByIndex_TheOrderAndTheWarningRemain(string key)
-    {
-        var setup = Load(key);
-
-        Assert.Null(setup.Mixing!.ClientAt);
-        Assert.Contains("and topology also goes by", Assert.Single(OrderNotes.Collect(setup)).Text);
-        Assert.DoesNotContain("topology", Assert.Single(OrderNotes.Collect(Load(key, Place("index")))).Text);
-    }
-
-    [Theory]
-    [InlineData("hubs", "puts on the hubs")]
-    [InlineData("leaves", "puts on the leaves")]
-    [InlineData("index", "the hub of the star")]
-    [InlineData("random", null)]
-    public void TheFirstClientsAsAttackers_GetAWarningIfTheirPlaceIsFixed(string placement, string? cause)
-    {
-        var notes = OrderNotes.Collect(Load("data.partition={ kind: iid }", "topology={ kind: star }", Place(placement), Attack)).ToArray();
-
-        Assert.Equal(cause is null ? 0 : 1, notes.Length);
-        Assert.All(notes, note => Assert.Matches($"{cause}.*attack.clients", note.Text));
+        Assert.Null(Load().Mixing!.ClientAt);
+        Assert.Equal(Graph.From(Load(Place("random")).Mixing!.First).Edges, Load([.. walk, Place("random")]).Problem.Graph!.Edges);
+        Assert.Equal([1, 11], Load(walk).Problem.Graph!.Neighbours(0));
     }
 
     [Theory]
@@ -151,17 +104,6 @@ public sealed class PlacementTests : IDisposable
         var error = Assert.ThrowsAny<InputException>(() => Load([.. sets.Select(set => set.Replace("FILE", $"'{path}'"))]));
 
         Assert.Contains(reason, error.Message);
-    }
-
-    [Theory]
-    [InlineData("topology.placement: has no effect", "topology={ kind: complete, placement: mixed }")]
-    [InlineData("topology.placement: hubs is random", "topology.placement=hubs")]
-    [InlineData("aggregation: has no effect", Isolated, "aggregation={ kind: median }")]
-    [InlineData("evaluation.per_node: has no effect", "evaluation.per_node=true", "algorithm={ name: fedavg }", "topology=null")]
-    public void AKeyWithoutAnEffect_GetsANote(string start, params string[] sets)
-    {
-        Assert.StartsWith(start, Assert.Single(IdleKeys.List(Load(sets))).Text);
-        Assert.Empty(IdleKeys.List(Load("topology={ kind: star, placement: hubs }", "evaluation.per_node=true")));
     }
 
     [Fact]

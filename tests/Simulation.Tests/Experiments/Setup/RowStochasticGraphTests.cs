@@ -49,7 +49,7 @@ public sealed class RowStochasticGraphTests : IDisposable
             rounds: 1
             data: { source: digits, clients: 2 }
             model: { kind: linear }
-            local: { steps: 1, batch_size: 8, learning_rate: 0.1 }
+            local: { steps: {{(algorithm == "dfedavgm" ? 2 : 1)}}, batch_size: 8, learning_rate: 0.1 }
             algorithm: { name: {{algorithm}} }
             topology: { kind: matrix, path: w.npz }
             """;

@@ -52,9 +52,8 @@ public sealed class NodeSamplesTests : IDisposable
         Assert.NotEqual(all.Records[^1].MeanNodeAccuracy, few.Records[^1].MeanNodeAccuracy);
         Assert.Equal(few.Records[^1].MeanNodeAccuracy, Run(Sampled, "parallelism=2").Records[^1].MeanNodeAccuracy);
         Assert.Equal(all.Records[^1].MeanNodeAccuracy, Run("evaluation.node_samples=500").Records[^1].MeanNodeAccuracy);
-        Assert.Contains("evaluation.node_samples: mean_node_accuracy is estimated from 100 of the 359 test samples per node.", few.Setup!.Notes);
         Assert.DoesNotContain("node_samples", all.Setup!.File.Text);
-        Assert.DoesNotContain("node_samples", ExternalConfiguration.Write(few.Setup));
+        Assert.DoesNotContain("node_samples", ExternalConfiguration.Write(few.Setup!));
         Assert.Equal("different test data", Compare("mean_node_accuracy")?.Reason);
         Assert.Null(Compare("test_accuracy"));
     }

@@ -78,8 +78,9 @@ public sealed class EventRoundsTests : IDisposable
     public void EventsOfARun_ReplayToItsParameters(string schedule)
     {
         var run = Run("fedavg", [Devices, Network, "schedule=" + schedule, "rounds=20"]);
-        var staleness = schedule.Contains("polynomial", StringComparison.Ordinal) ? ", staleness: { kind: polynomial }" : "";
-        var again = Run("fedavg", [$"schedule={{ kind: trace, path: {In(run, "events.npz")}{staleness} }}", "rounds=20"]);
+        var staleness = run.Setup!.Experiment.Schedule!.Staleness;
+        var options = string.Concat(staleness.Options.Select(option => $", {option.Name}: {option.Value}"));
+        var again = Run("fedavg", [$"schedule={{ kind: trace, path: {In(run, "events.npz")}, staleness: {{ kind: {staleness.Kind}{options} }} }}", "rounds=20"]);
 
         Assert.Equal(Final(run), Final(again));
         Assert.Equal(run.Records.Select(record => record.SimulatedSeconds), again.Records.Select(record => record.SimulatedSeconds));

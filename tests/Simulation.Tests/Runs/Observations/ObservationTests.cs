@@ -107,26 +107,6 @@ public sealed class ObservationTests
             Run(t => _round with { Participants = t % 20 == 0 ? 0 : 6 }, sets: "participation={ kind: bernoulli, probability: 0.3 }"),
             "5 of 100 rounds had no participants and left the model unchanged.",
             Run(t => _round with { Participants = t % 20 == 0 && t < 100 ? 0 : 6 })),
-        ["few_did_most"] = (
-            Run(_ => _round with { Participants = 2 }, participants: [1, 2]) with { Clients = 10 },
-            "At least half of all updates came from 1 of the 10 clients, so the model may fit the other clients' data less well. "
-                + "Algorithms such as fedau correct this bias.",
-            Run(_ => _round with { Participants = 5 }, participants: [1, 2, 3, 4, 5]) with { Clients = 10 }),
-        ["nodes_stay_apart"] = (
-            Gossip(_ => _round with { ConsensusDistance = 0.5, MeanNodeAccuracy = 0.87 }),
-            "The nodes are not reaching consensus: their mean test accuracy is 87.0 %, but their averaged model reaches 90.0 %. "
-                + "A denser graph improves consensus: the spectral gap is 0.33, compared with 1 for a complete graph.",
-            Gossip(t => _round with { ConsensusDistance = 0.5 - (0.0015 * t), MeanNodeAccuracy = 0.87 })),
-        ["waiting"] = (
-            Run(t => Timed(t, idle: 0.5)),
-            "Participating clients are idle for 50.0 % of the simulated time because rounds wait for stragglers, most often for client 3 "
-                + "(90 of 100 rounds). Set schedule.wait_for to end a round before the slowest clients reply.",
-            Run(t => Timed(t, idle: 0.49))),
-        ["transfers"] = (
-            Run(_ => _round) with { Times = [new(Down: 20, Work: 40, Up: 60, Late: 0, Lost: 0)] },
-            "Clients spend 66.7 % of their simulated time on communication and the rest on computation. Set compression to reduce "
-                + "the message size.",
-            Run(_ => _round) with { Times = [new(Down: 20, Work: 90, Up: 60, Late: 0, Lost: 0)] }),
         ["surplus_passes"] = (
             Run(_ => _round with { Gradients = 6 }) with { DeclaredGradients = 1200 },
             "Simulated time covers the 1200 per-sample gradients that fedavg declares, but 600 were counted. Lower its `passes`, unless "
@@ -137,11 +117,6 @@ public sealed class ObservationTests
             "For 34.0 % of the time, the Python workers waited for each other or for the engine, which keeps the vectors on the host. "
                 + "With one GPU, they stay on it for a built-in algorithm, and for a Python one with device_tensors = True.",
             Run(_ => _round) with { GpuIdleShare = 0.33 }),
-        ["one_direction_compressed"] = (
-            Run(_ => _round with { BytesDown = 400 }, sets: "compression.up={ kind: top_k, fraction: 0.1 }"),
-            "Only uploads are compressed, and downloads from the server account for 80.0 % of all bytes. Set compression.down to "
-                + "reduce them.",
-            Run(_ => _round with { BytesDown = 399 }, sets: "compression.up={ kind: top_k, fraction: 0.1 }")),
     };
 
     public static TheoryData<string> Names => [.. Observation.All.Select(observation => observation.Name)];
@@ -158,11 +133,6 @@ public sealed class ObservationTests
 
     [Fact]
     public void OfARunThatHasLearnedWhatItCan_NothingIsSaid() => Assert.Empty(Observation.Collect(Run(_ => _round)));
-
-    [Fact]
-    public void WaitingForSilentClients_IsNotBlamedOnTheSlowestAlone() => Assert.Contains(
-        "and 100 of 100 waited for clients that dropped out. Lower secure_aggregation.phase_seconds",
-        CostObservations.Waiting.In(Run(t => Timed(t, idle: 0.5) with { Extra = new Dictionary<string, double>(Timed(t, 0.5).Extra!) { ["silent"] = 1 } })));
 
     [Fact]
     public void OfARunWithoutRounds_NothingIsSaid() => Assert.Empty(Observation.Collect(Run(_ => _round) with { Records = [] }));
@@ -213,9 +183,6 @@ public sealed class ObservationTests
 
     [Theory]
     [InlineData("never_took_part", "gradient_coding")]
-    [InlineData("few_did_most", "gradient_coding")]
-    [InlineData("one_direction_compressed", "econtrol")]
-    [InlineData("waiting", "onebit_adam")]
     public void ANoteThatIsFalseOrHasNoRemedy_IsLeftOut(string name, string algorithm)
     {
         var run = _cases[name].Holds;
@@ -251,18 +218,6 @@ public sealed class ObservationTests
     }
 
     private static RoundRecord With(string column, double value) => _round with { Extra = new Dictionary<string, double> { [column] = value } };
-
-    private static RoundRecord Timed(int round, double idle) => _round with
-    {
-        SimulatedSeconds = round,
-        Extra = new Dictionary<string, double> { ["idle_share"] = idle, ["critical_client"] = round % 10 == 0 ? 1 : 3 },
-    };
-
-    private static ObservedRun Gossip(Func<int, RoundRecord> round)
-    {
-        var experiment = Digits.Of("dfedavg", "rounds=100");
-        return Run(round) with { Experiment = experiment, Mixing = ExperimentSetup.Load(experiment).Mixing };
-    }
 
     private static ObservedRun RunAtChance(int from) => Run(t => _round with { TestAccuracy = t < from ? 0.5 : 0.1 }) with
     {

@@ -95,7 +95,6 @@ public sealed class TextSourceTests : IDisposable
 
         Assert.Equal(["abcd", "dabc"], Windows(data, data.Train));
         Assert.Equal(["xyza"], Windows(data, data.Test!));
-        Assert.Equal("data.test_fraction: has no effect, because the dataset has its own test samples; remove it", Assert.Single(data.Notes));
     }
 
     [Fact]

@@ -20,9 +20,9 @@ public sealed class InstabilitiesTests : IDisposable
     [InlineData(false, "local.drop_last=true")]
     [InlineData(false, "data.train_samples=306")]
     [InlineData(false, "local.batch_size=512")]
-    public void ThePlan_CountsClientsThatReachAVeryShortBatch(bool expected, params string[] sets)
+    public void TheAdvice_CountsClientsThatReachAVeryShortBatch(bool expected, params string[] sets)
     {
-        var notes = string.Concat(ExperimentSetup.Load(Digits.Of("fedau", [.. _fourSteps, .. sets])).PlanNotes);
+        var notes = Advise("fedau", [.. _fourSteps, .. sets]);
 
         Assert.Equal(expected, notes.Contains(expected ? ShortBatches : "drop_last", StringComparison.Ordinal));
     }
@@ -33,8 +33,8 @@ public sealed class InstabilitiesTests : IDisposable
         var setup = ExperimentSetup.Load(Digits.Of("fedau", [.. _fourSteps, "data.train_samples=294"]));
         var dropping = setup.Experiment with { Local = setup.Experiment.Local with { DropsSingleSample = true } };
 
-        Assert.Contains("of 1 sample,", Instabilities.DescribeShortBatches(setup.Experiment, setup.Data.Partition));
-        Assert.Null(Instabilities.DescribeShortBatches(dropping, setup.Data.Partition));
+        Assert.Contains("of 1 sample,", Instabilities.FindRemedy(setup.Experiment, setup.Local, setup.Data));
+        Assert.Null(Instabilities.FindRemedy(dropping, setup.Local, setup.Data));
     }
 
     [Theory]
@@ -42,8 +42,8 @@ public sealed class InstabilitiesTests : IDisposable
     [InlineData("fedau", ShortBatches)]
     [InlineData("fedspeed", ShortBatches)]
     [InlineData("dfedsam", ShortBatches)]
-    [InlineData("econtrol", "Check compression.up.levels: ", "local.steps=1", "compression.up={ kind: qsgd, levels: 2 }")]
-    public void ADivergence_RepeatsTheNote(string algorithm, string note, params string[] sets)
+    [InlineData("econtrol", "Check compression.up.scale: ", "local.steps=1", "compression.up={ kind: sign, scale: l2 }")]
+    public void ADivergence_NamesItsCause(string algorithm, string note, params string[] sets)
     {
         string[] unstable = [.. _fourSteps, "model={ kind: mlp, hidden: [8] }", "local.learning_rate=1e30", .. sets];
 
@@ -52,14 +52,12 @@ public sealed class InstabilitiesTests : IDisposable
         Assert.Contains(note, failure.Message);
     }
 
-    [Theory]
-    [InlineData(30, "The training loss has risen")]
-    [InlineData(80, "The loss has exploded")]
-    public void AGrowingLoss_RepeatsTheNote(int rounds, string start)
+    [Fact]
+    public void AGrowingLoss_NamesItsCause()
     {
-        var run = Train("econtrol", $"rounds={rounds}", "compression.up={ kind: qsgd, levels: 2 }");
+        var run = Train("fedspeed", "rounds=80", "compression.down={ kind: rand_k, fraction: 0.02 }");
 
-        Assert.Matches($"^{start} .* use at least 22 levels", run.Observations[0]);
+        Assert.Matches("^The (training loss has risen|loss has exploded) .* compress less", run.Observations[0]);
     }
 
     [Theory]
@@ -76,6 +74,20 @@ public sealed class InstabilitiesTests : IDisposable
 
         Assert.Equal(full.Rounds.Select(row => (row.StateHash, row.Gradients)), dropping.Rounds.Select(row => (row.StateHash, row.Gradients)));
     }
+
+    [Theory]
+    [InlineData("fedspeed", "local.learning_rate_decay: ", "local.learning_rate_decay=0.998", "rounds=1500", "local.learning_rate_decay=0.97")]
+    [InlineData("feddyn", "local.schedule: ", "algorithm={ name: scaffold }", "rounds=100", "local.schedule={ kind: cosine }")]
+    [InlineData("scaffold", "local.schedule: ", "local.schedule.minimum=0.001", "local.schedule={ kind: cyclic, half_period: 2 }")]
+    public void ARiskySchedule_IsNamedOnlyIfTheLossGrows(string algorithm, string key, string remedy, params string[] sets)
+    {
+        Assert.Empty(ExperimentSetup.Load(Digits.Of(algorithm, sets)).Notes);
+        Assert.StartsWith($"Check {key}", Advise(algorithm, sets));
+        Assert.DoesNotContain(key, Advise(algorithm, [.. sets, remedy]));
+    }
+
+    private static string Advise(string algorithm, string[] sets) =>
+        ExperimentSetup.Load(Digits.Of(algorithm, sets)).Runtime.Settings.FindRemedy!() ?? "";
 
     private Run Train(string algorithm, params string[] sets)
     {

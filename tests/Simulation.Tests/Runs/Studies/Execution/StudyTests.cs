@@ -153,7 +153,7 @@ public sealed class StudyTests : IDisposable
     public void LossesInOtherUnits_AreNotRanked()
     {
         using var folder = new StudyFolder();
-        StudyRun Trial(string loss, double value) => folder.Run("fedavg", 1, [1 - value], keys: $"data:\n  source: text\nmodel:\n  loss: {loss}\nevaluation:\n  objective: uniform\n  clients: 10000\n");
+        StudyRun Trial(string loss, double value) => folder.Run("fedavg", 1, [1 - value], keys: $"data:\n  source: text\nmodel:\n  loss: {loss}\nevaluation:\n  objective: samples\n  clients: 10000\n");
         var arm = new PlannedArm("a", "a.yaml", [One("fedavg", "model.loss=logistic"), One("fedavg", "model.loss=cross_entropy")])
         {
             Untuned = One("fedavg").Experiment,
