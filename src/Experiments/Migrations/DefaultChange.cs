@@ -18,7 +18,8 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
     /// <summary>Version 0.4 shuffled the nodes of some graphs in place of the data, and listed that under <c>corrections</c>.</summary>
     public static DefaultChange Placement { get; } = new(NodePlacement.Key, NodePlacement.Random, Derived, MayHaveShuffledNodes)
     {
-        IsOmitted = true, EarlierMark = "shuffled-nodes",
+        IsOmitted = true,
+        EarlierMark = "shuffled-nodes",
     };
 
     public static IReadOnlyList<DefaultChange> All { get; } =

@@ -138,7 +138,7 @@ public sealed class StudyCommandTests : IDisposable
         Assert.Equal(["accuracy", "error", "error"], answers.Trim().Split('\n').Select(line => line.Split('"')[1]));
         Assert.Equal(ExitCode.BadInput, code);
         Assert.Contains("error: --tune -, line 2: local.steps: ", error);
-        Assert.Contains("line 3: rounds changes the problem", error);
+        Assert.Contains("error: rounds changes the problem", error);
     }
 
     [Theory]
