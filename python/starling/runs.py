@@ -125,8 +125,8 @@ class Run:
 
     def model(self, kind: Optional[Callable[..., Any]] = None, *, best: bool = False) -> nn.Module:
         """
-        Return the trained module of a Python model or task, in evaluation mode. Its inputs must already be encoded and normalised as in the
-        run. `predict` does that for you.
+        Return the trained module of a Python model or task, in evaluation mode. It takes raw features, and applies the run's
+        `data.normalise` itself, also to the targets of a regression. Only `predict` also encodes categories and missing values.
 
         `kind` is the class or function that `model.kind` names. By default, it is the one that was passed to `run`, or else it is imported
         from the copy of the plug-in in the run directory, which executes that file. Raises ValueError if the run has no Python model, or

@@ -122,6 +122,28 @@ def test_onnx_computes_the_trained_model_for_another_batch_size(folder):
     np.testing.assert_allclose(outputs, hidden @ weights["layers.3.weight"].T + weights["layers.3.bias"], atol=1e-5)
 
 
+@needs("onnx", "onnxscript")
+def test_a_model_of_a_table_takes_raw_rows_everywhere(folder):
+    import onnx.reference
+    import torch
+
+    x = np.random.default_rng(0).normal([100, 0.002], [30, 0.001], (200, 2)).astype(np.float32)
+    prices = 2000 * x[:, 0] + 3e7 * x[:, 1]
+    np.savetxt("prices.csv", np.column_stack([x, prices]), delimiter=",", header="area,rate,label", comments="")
+    (folder / "linear.py").write_text("from torch import nn\n\n\ndef net(features):\n    return nn.Linear(features, 1)\n")
+    run = starling.run(
+        "base.yaml", plug_in="linear.py", data={"source": "csv", "path": "prices.csv", "clients": 2}, participation={"kind": "full"},
+        model={"kind": "net", "loss": "half_squared_error"}, local={"steps": 30, "batch_size": 16, "learning_rate": 0.2})
+
+    model, rows = run.model(), torch.from_numpy(x)
+    exported = torch.onnx.export(model, (rows[:2],), dynamo=True, dynamic_shapes=({0: "batch"},)).model_proto
+    [from_onnx] = onnx.reference.ReferenceEvaluator(exported).run(None, {exported.graph.input[0].name: x})
+
+    assert set(model.state_dict()) == {"weight", "bias"}
+    for predicted in (run.predict("prices.csv")["value"], model(rows).detach().numpy().ravel(), from_onnx.ravel()):
+        np.testing.assert_allclose(predicted, prices, rtol=1e-4)
+
+
 @needs("torchvision")
 def test_each_client_has_one_domain_and_its_accuracy_is_reported(folder):
     import torch

@@ -19,6 +19,12 @@ internal static class ExperimentKeys
             ["attack", "clients"] => experiment with { Attack = experiment.Attack! with { Clients = (ValueList<int>?)value } },
             ["compression", "up", var name] => experiment with { Compression = compression with { Up = Set(compression.Up, name) } },
             ["compression", "down", var name] => experiment with { Compression = compression with { Down = Set(compression.Down, name) } },
+            ["data", "normalise"] => experiment with
+            {
+                Data = experiment.Data with { Normalise = value as OptionValues, KeepsRawFeatures = value is false },
+            },
+            ["data", "normalise", var name] =>
+                experiment.With("data.normalise", (experiment.Data.Normalise ?? Normalisation.Computed).With(name, value)),
             ["data", var name] => experiment with { Data = experiment.Data with { Options = experiment.Data.Options.With(name, value) } },
             ["evaluation", "objective"] => experiment with { Evaluation = experiment.Evaluation with { Objective = (string)value! } },
             ["local", "optimizer", var name] => experiment with { Local = local with { Optimizer = local.Optimizer!.With(name, value) } },

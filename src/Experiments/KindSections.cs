@@ -94,9 +94,13 @@ public sealed record DataSection(string Source, KindSection? Partition, int Exte
 {
     /// <summary>
     /// The lists <c>mean</c> and <c>deviation</c> with which features are normalised. If both are null, they are computed from the training
-    /// samples. The default, null, disables normalisation.
+    /// samples. <c>targets</c> has the two numbers for the targets of a regression. With null, a table gets the default, unless the file
+    /// says <c>normalise: false</c>.
     /// </summary>
     public OptionValues? Normalise { get; init; }
+
+    /// <summary>Whether <c>normalise</c> is <c>false</c>. It has no effect if <see cref="Normalise"/> is set.</summary>
+    internal bool KeepsRawFeatures { get; init; }
 
     /// <summary>
     /// Data augmentation in training: horizontal flips (<c>flip</c>), the maximum shift in pixels (<c>crop</c>) and the fraction of images

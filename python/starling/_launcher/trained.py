@@ -15,6 +15,7 @@ from .._plugin.plugin_loader import Program, create_module
 from .._reflection import options
 from .._task.task_network import base_hash, create_task_module, untrained_hashes
 from ..task import Task
+from . import scale_hooks
 
 
 def load(file: Path, program: Optional[str], kind: Any, known: Mapping[str, Any]) -> nn.Module:
@@ -31,6 +32,7 @@ def load(file: Path, program: Optional[str], kind: Any, known: Mapping[str, Any]
         seeds.seed_all(model.get("seed", 0))
         module = create_module(kind, model["kind"], model["options"], model["told"])
     module.load_state_dict(state)
+    scale_hooks.install(module, json.loads(tensors.metadata(file).get("starling", "{}")).get("normalisation", {}))
     return module.eval()
 
 

@@ -13,9 +13,6 @@ using Microsoft.Build.Framework;
 /// </summary>
 public sealed class WriteNotices : Microsoft.Build.Utilities.Task
 {
-    // These packages give only the address of their licence.
-    private static readonly Dictionary<string, string> _knownLicences = new() { ["K4os.Compression.LZ4"] = "MIT" };
-
     private readonly List<(string Title, string Text)> _notices = new();
 
     /// <summary>The published files that come from NuGet packages.</summary>
@@ -68,8 +65,7 @@ public sealed class WriteNotices : Microsoft.Build.Utilities.Task
         foreach (var path in ownFiles.OrderBy(path => path, StringComparer.Ordinal))
             AddFile(title, path);
 
-        if (!_knownLicences.TryGetValue(id, out var expression))
-            expression = fields["license"].FirstOrDefault() ?? "";
+        var expression = fields["license"].FirstOrDefault() ?? "";
         var choices = Regex.Split(expression, " OR ").Select(name => Path.Combine(LicenceDirectory, $"{name}.txt"));
         if (choices.FirstOrDefault(File.Exists) is { } licence)
             AddFile(title, licence);

@@ -38,12 +38,18 @@ internal static class DerivedDefaults
             experiment = experiment with { Model = experiment.Model with { Init = new(ModelSection.Stored, null) } };
         if (experiment.SecureAggregation is not null && !file.Has("federation.min_clients"))
             experiment = experiment with { Federation = experiment.Federation with { MinClients = SecureAggregationSection.LeastClients } };
+        if (file.Has(ScaleDefaults.Features) && experiment.Data.Normalise is null)
+            experiment = experiment.With(ScaleDefaults.Features, false);
         if (!file.Has(Objective))
             experiment = experiment.With(Objective, TrainedObjective.Find(experiment) ?? GlobalObjectives.Uniform);
         if (experiment.Local.Optimizer is not null && !file.Has(KeepState))
             experiment = experiment.With(KeepState, ChooseKeepState(experiment));
         if (NeedsStaleWeight(experiment) && !file.Has(Staleness) && !file.Has(ServerRate))
+        {
             experiment = experiment.With(Staleness, CreateConstantWeight(factor: null));
+            experiment = experiment with { MovesStaleWeight = CorrectsParticipation(experiment) };
+        }
+
         var scalesRate = HasRateForStaleness(AlgorithmFacts.EntryOf(experiment)) || CorrectsParticipation(experiment);
         if (LacksStaleWeight(experiment) && scalesRate && !file.Has(ServerRate))
             experiment = experiment.With(ServerRate, null);
@@ -63,7 +69,7 @@ internal static class DerivedDefaults
     public static Experiment FillFromClients(Experiment experiment, ClientStage stage)
     {
         var clients = stage.Population.Clients;
-        var movesWeight = LacksStaleWeight(experiment) && LacksServerRate(experiment) && CorrectsParticipation(experiment);
+        var movesWeight = experiment.MovesStaleWeight && LacksStaleWeight(experiment) && LacksServerRate(experiment);
         if (LacksStaleWeight(experiment))
             experiment = FillStaleWeight(experiment, clients);
         if (LacksServerRate(experiment))
@@ -148,7 +154,7 @@ internal static class DerivedDefaults
         var isAdaptive = AlgorithmFacts.EntryOf(experiment).Implementation == typeof(FedOpt);
         var weight = isAdaptive ? 1 : experiment.Schedule!.Staleness.Options.NumberOrNull("factor") ?? 1;
         var rate = experiment.Algorithm.Options.Number("server_learning_rate") * weight;
-        return experiment.With(Staleness, FullWeight).With(ServerRate, Math.Round(rate, digits: 12));
+        return experiment.With(Staleness, FullWeight).With(ServerRate, Math.Round(rate, digits: 12)) with { MovesStaleWeight = false };
     }
 
     private static KindSection CreateConstantWeight(double? factor) => new("constant", new(("factor", factor)));
@@ -178,7 +184,11 @@ internal static class DerivedDefaults
             return $"{ServerRate}: {ServerOptimizer.ChooseDefaultRate(options) * ScaleRate(optimizer.Text("kind"), optimizer, weight):G3}";
         if (algorithm == DiLoCo.Entry)
             return $"{ServerRate}: {options.Number("server_learning_rate") * ScaleRate("nesterov", options, weight):G3}";
-        return AlgorithmFacts.HasOwnServer(algorithm) ? $"{Staleness}: {{ kind: constant, factor: {weight:G3} }}" : null;
+        if (!AlgorithmFacts.HasOwnServer(algorithm))
+            return null;
+        var constant = $"{Staleness}: {{ kind: constant, factor: {weight:G3} }}";
+        var hasRate = algorithm.Options.Any(option => option.Name == "server_learning_rate");
+        return hasRate ? $"{ServerRate} to {weight:G3} times its usual value, or {constant}" : constant;
     }
 
     private static double ChooseServerRate(Experiment experiment, ClientStage stage)

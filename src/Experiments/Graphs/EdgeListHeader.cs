@@ -13,33 +13,8 @@ internal static partial class EdgeListHeader
         Weight,
     }
 
-    /// <summary>Returns the positions of the graph number, if there are three columns, and of the sender and the receiver.</summary>
-    /// <param name="path">The file. Without a header, its columns are in that order.</param>
+    /// <summary>Returns the positions of the graph number, if it is needed, the sender and the receiver; null if ambiguous.</summary>
     /// <param name="columns">2, or 3 for a sequence of graphs.</param>
-    /// <exception cref="InputException">The header names other columns.</exception>
-    public static int[] FindColumns(string path, int columns)
-    {
-        foreach (var (index, line) in CsvText.Read(path, ReadLeadingLines).Index().Reverse())
-        {
-            var text = line.Trim().TrimStart('#', '%').Trim();
-            var separator = CsvText.Separators.FirstOrDefault(text.Contains, ' ');
-            var names = text.TrimEnd(separator).Split(separator).Where(name => separator != ' ' || name != "");
-            Role[] roles = [.. names.Select(FindRole)];
-
-            // A title such as "# a random graph" is not a header.
-            var endpoints = roles.Count(role => role is Role.Sender or Role.Receiver or Role.Node);
-            var isTabular = separator != ' ' && text == line.Trim();
-            if (roles.Length != columns || (endpoints < 2 && !isTabular))
-                continue;
-            return AssignColumns(roles) ?? throw new InputException(
-                $"{path}:{index + 1}: the header '{text}' does not name the columns of this topology; "
-                + $"use {(columns == 3 ? "graph, " : "")}sender and receiver, in any order.");
-        }
-
-        return [.. Enumerable.Range(0, columns)];
-    }
-
-    /// <summary>Like <see cref="FindColumns"/>, for a header that may have further columns. Returns null if it is ambiguous.</summary>
     public static int[]? SelectColumns(string[] names, int columns)
     {
         var roles = Array.ConvertAll(names, FindRole);
@@ -66,14 +41,6 @@ internal static partial class EdgeListHeader
     public static bool IsTime(string name) => name.Length > 1 && FindRoleOfWord(name.ToLowerInvariant()) == Role.Graph;
 
     public static bool IsWeight(string name) => FindRole(name) == Role.Weight;
-
-    private static List<string> ReadLeadingLines(TextReader text)
-    {
-        var lines = new List<string>();
-        while (text.ReadLine() is { } line && !StartsWithNumber().IsMatch(line))
-            lines.Add(line);
-        return lines;
-    }
 
     // Columns without a telling name keep their order. Returns null if the names contradict the format.
     private static int[]? AssignColumns(Role[] roles)
@@ -103,9 +70,6 @@ internal static partial class EdgeListHeader
         "weight" or "w" => Role.Weight,
         _ => Role.Unknown,
     };
-
-    [GeneratedRegex("^[\\s\"]*[-+]?[0-9]")]
-    private static partial Regex StartsWithNumber();
 
     [GeneratedRegex("[A-Z]?[a-z]+|[A-Z]+(?![a-z])")]
     private static partial Regex Word();

@@ -2,7 +2,8 @@ namespace Starling.Experiments.Graphs;
 
 /// <summary>Reads an edge list whose nodes may have names, and whose edges may have attributes.</summary>
 /// <param name="isSequence">Whether every edge has the number of a graph.</param>
-internal sealed class EdgeListReader(ParsedGraph graph, bool isSequence)
+/// <param name="clients">The number of clients, or 0 if it is unknown.</param>
+internal sealed class EdgeListReader(ParsedGraph graph, bool isSequence, int clients)
 {
     private const int MaxTitleRows = 20;
     private const string AddHeader = "add a header that names the columns, such as 'source target distance'";
@@ -15,9 +16,9 @@ internal sealed class EdgeListReader(ParsedGraph graph, bool isSequence)
 
     /// <summary>Adds the edges to the graph.</summary>
     /// <exception cref="InputException">A line is not an edge, or the file has several readings.</exception>
-    public void Read()
+    public void Read(string text)
     {
-        var all = EdgeListRows.Read(graph);
+        var all = EdgeListRows.Read(text, graph);
         var rows = all.FindAll(row => !row.IsComment);
         rows.RemoveRange(0, CountTitleRows(rows));
         var counts = TakeCounts(rows);
@@ -31,6 +32,8 @@ internal sealed class EdgeListReader(ParsedGraph graph, bool isSequence)
         else
             CheckNamedColumns(rows, header);
         AddEdges(rows, columns);
+        CheckBrackets();
+        graph.Columns = columns;
         graph.HasAttributes = width > _needed || rows.Exists(row => row.Dictionary is not ("" or "{}"));
         if (counts is not null && graph.ListNodes().Length is var found && ParsedGraph.ParseInteger(counts.Cells[0]) != found)
             throw graph.CreateError(counts.Line, $"this line announces {counts.Cells[0]} nodes, but the edges have {found}; correct it");
@@ -60,6 +63,8 @@ internal sealed class EdgeListReader(ParsedGraph graph, bool isSequence)
             return null;
         if (first.Cells.Length > 1)
         {
+            if (ParsedGraph.ParseInteger(first.Cells[0]) < clients)
+                return null;
             var nodes = rows.Skip(1).SelectMany(row => row.Cells.Take(2)).ToHashSet();
             if (isSequence || first.Cells[^1] != $"{rows.Count - 1}" || first.Cells[..^1].Any(cell => cell != $"{nodes.Count}"))
                 return null;
@@ -159,6 +164,19 @@ internal sealed class EdgeListReader(ParsedGraph graph, bool isSequence)
             graph.Edges.Add(new(row.Line, source, target, Graph: (int)number));
         }
     }
+
+    // Python prints an edge as (0, 1), which would make nodes called "(0" and "1)".
+    private void CheckBrackets()
+    {
+        if (graph.Edges.Find(edge => HasOpenBracket(edge.Source) || HasOpenBracket(edge.Target)) is not { Source: not null } wrong)
+            return;
+        var name = ParsedGraph.Quote(HasOpenBracket(wrong.Source) ? wrong.Source : wrong.Target);
+        graph.Origin.Reject(
+            $"{graph.Path}:{wrong.Line}: the node name {name} has an unmatched bracket; remove the brackets, or quote names that contain "
+            + "the separator.");
+    }
+
+    private static bool HasOpenBracket(string name) => name.AsSpan().CountAny('(', '[') != name.AsSpan().CountAny(')', ']');
 
     private InputException RejectRow(EdgeRow row) =>
         graph.CreateError(row.Line, $"an edge must be {DescribeRow(isSequence)}, but this line is {Quote(row)}");

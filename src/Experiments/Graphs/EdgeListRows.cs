@@ -15,10 +15,10 @@ internal static partial class EdgeListRows
     private const double MaxExactInteger = 1e15;
 
     /// <summary>Returns the lines that are not empty.</summary>
-    /// <exception cref="InputException">The file is not text, or exceeds a limit.</exception>
-    public static List<EdgeRow> Read(ParsedGraph graph)
+    /// <exception cref="InputException">The file exceeds a limit.</exception>
+    public static List<EdgeRow> Read(string text, ParsedGraph graph)
     {
-        var lines = CsvText.Read(graph.Path, text => ReadLines(text, graph));
+        var lines = ReadLines(new StringReader(text), graph);
         var separator = FindSeparator([.. lines.Where(line => !line.IsComment).Select(line => line.Cells[0])]);
 
         // NetworkX also writes its separator before the attributes, so other punctuation belongs to names, as in Austin,TX.
@@ -35,12 +35,8 @@ internal static partial class EdgeListRows
         var rows = new List<EdgeRow>();
         for (var line = 1; reader.ReadLine() is { } text; line++)
         {
-            if (line > MaxLines || text.Length > MaxLineLength)
-            {
-                throw graph.CreateError(
-                    line, $"the limit is {MaxLines} lines of {MaxLineLength} characters; save only the edges, as node numbers from 0");
-            }
-
+            if ((line > MaxLines && !graph.Origin.IsStored) || text.Length > MaxLineLength)
+                throw graph.CreateError(line, $"the limit is {MaxLines} lines of {MaxLineLength} characters; {GraphFormats.UseMatrix}");
             var comment = CommentStart().Match(text);
             var end = LineEnd().Match(text, comment.Length);
             var content = text[comment.Length..end.Index];
@@ -61,6 +57,8 @@ internal static partial class EdgeListRows
 
     private static string[] Split(EdgeRow row, char separator)
     {
+        // A list of numbers may have spaces in some lines.
+        separator = row.Cells[0].All(letter => char.IsAsciiDigit(letter) || letter is ' ' or '\t') && separator != '\t' ? ' ' : separator;
         var text = separator == ' ' ? row.Cells[0].Replace('\t', ' ') : row.Cells[0];
         var cells = text.Contains('"') ? CsvText.Cells(text, separator) : text.Split(separator, StringSplitOptions.TrimEntries);
         var numbers = new CsvNumbers(separator);

@@ -37,10 +37,10 @@ internal sealed class NodeNumbering(ParsedGraph graph, string[]? order = null)
         return edges;
     }
 
-    /// <summary>Says how the nodes are numbered, and what is ignored.</summary>
-    public string Describe()
+    /// <summary>Says how the nodes are numbered, and what is ignored. Returns null if the file has only the clients' numbers.</summary>
+    public string? Describe()
     {
-        var note = $"topology: {Path.GetFileName(graph.Path)} has {_ids.Length} nodes";
+        var note = "";
         if (ListNames() is { } labels)
         {
             var listed = labels.Take(MaxListed).Select((label, client) => $"{client} is {ParsedGraph.Quote(label)}");
@@ -52,7 +52,7 @@ internal sealed class NodeNumbering(ParsedGraph graph, string[]? order = null)
             note += ". Edge weights and other attributes are ignored; to set mixing weights, use kind: matrix";
         if (graph.Edges.Count(edge => edge.Source == edge.Target) is > 0 and var loops)
             note += $". Self-loops are ignored ({loops})";
-        return $"{note}.";
+        return note == "" ? null : $"topology: {Path.GetFileName(graph.Path)} has {_ids.Length} nodes{note}.";
     }
 
     /// <summary>Returns the name of each client's node, or null if the names are the clients' numbers.</summary>

@@ -10,7 +10,7 @@ internal readonly record struct ParsedEdge(int Line, string Source, string Targe
 internal readonly record struct NumberedEdge(int Line, int Graph, int Source, int Target);
 
 /// <summary>The content of a graph file in any format, before its nodes are numbered.</summary>
-internal sealed class ParsedGraph(string path)
+internal sealed class ParsedGraph(string path, RunOrigin origin)
 {
     /// <summary>The deepest nesting of GML lists and XML elements.</summary>
     public const int MaxDepth = 64;
@@ -18,6 +18,11 @@ internal sealed class ParsedGraph(string path)
     private const int MaxQuoted = 80;
 
     public string Path => path;
+
+    public RunOrigin Origin => origin;
+
+    /// <summary>For an edge list, the positions of its graph number, if it has one, and of its sender and receiver.</summary>
+    public int[] Columns { get; set; } = [];
 
     /// <summary>The label of each declared node by its ID, in file order. An edge list declares none.</summary>
     public OrderedDictionary<string, string> Labels { get; } = [];
@@ -52,12 +57,20 @@ internal sealed class ParsedGraph(string path)
         }
     }
 
-    /// <summary>Returns the node IDs in the order of the clients. Undeclared names are sorted, like the hosts of a link table.</summary>
-    public string[] ListNodes()
+    /// <summary>Returns the node IDs in the order of the clients.</summary>
+    public string[] ListNodes() => ListNodes(origin.Reads(EarlierReading.TextOrder));
+
+    /// <param name="inTextOrder">Whether labels are ignored and names are sorted as text, as in earlier versions.</param>
+    public string[] ListNodes(bool inTextOrder)
     {
-        var used = Edges.SelectMany(edge => new[] { edge.Source, edge.Target }).Distinct().Order(StringComparer.Ordinal);
-        string[] ids = Labels.Count > 0 ? [.. Labels.Keys] : [.. used];
-        return ids.All(id => ParseInteger(id) is not null) ? [.. ids.OrderBy(ParseInteger)] : ids;
+        var used = Edges.SelectMany(edge => new[] { edge.Source, edge.Target }).Distinct();
+        string[] ids = [.. Labels.Count > 0 ? Labels.Keys : inTextOrder ? used.Order(StringComparer.Ordinal) : Names.InNumericOrder(used)];
+
+        // NetworkX numbers the IDs of a GML file in the order in which it met the nodes, and writes the real node as the label.
+        var numbers = Array.ConvertAll(ids, id => ParseInteger(Labels.GetValueOrDefault(id, id)));
+        if (inTextOrder || numbers.Contains(null) || numbers.Distinct().Count() < ids.Length)
+            numbers = Array.ConvertAll(ids, ParseInteger);
+        return numbers.Contains(null) ? ids : [.. ids.Zip(numbers).OrderBy(node => node.Second).Select(node => node.First)];
     }
 
     public InputException CreateError(int line, string problem) => new($"{path}:{line}: {problem}.");

@@ -30,6 +30,11 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
         {
             IsOmitted = true, CurrentMark = "drawn-groups",
         },
+        new(ScaleDefaults.Features, "false", Derived, one => ScaleDefaults.NormalisesColumns(one) || IsRaw(one))
+        {
+            Value = _ => false, IsOmitted = true, AppliesIfSet = true,
+        },
+        new(ScaleDefaults.Targets, "[0, 1]", Derived, ScaleDefaults.LacksTargets) { Value = _ => TargetScale.Identity, IsOmitted = true },
         new("attack.clients", "[0, 1, …]", Derived, one => one.Attack is { Clients: null })
         {
             Value = one => new ValueList<int>(Enumerable.Range(0, one.Attack!.Count!.Value)),
@@ -100,6 +105,8 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
         file.Find("corrections") is ListNode names && names.Items.Any(name => (name as ScalarNode)?.Text == mark);
 
     private static bool Is(Experiment experiment, params string[] algorithms) => algorithms.Contains(experiment.BuiltIn.Algorithm);
+
+    private static bool IsRaw(Experiment experiment) => experiment.Data is { KeepsRawFeatures: true, Normalise: null };
 
     private static bool LacksAdaptiveRate(Experiment experiment) =>
         HasRateForStaleness(AlgorithmFacts.EntryOf(experiment)) && LacksServerRate(experiment);

@@ -33,7 +33,7 @@ internal sealed record PredictionInput(Dataset Samples, int[] Positions, int Row
         var samples = input.Samples;
         if (model.Image is null && statistics.Mean.Count != samples.Features)
             throw new InputException($"{path}: the samples have {samples.Features} features, but the model needs {statistics.Mean.Count}.");
-        var by = Normalisation.Given(ToSection(statistics), new(samples.Features, 0, model.Image), samples.IsDouble);
+        var by = Normalisation.Given(statistics.ToSection(), new(samples.Features, 0, model.Image), samples.IsDouble);
         input = input with { Samples = samples.Normalised(by) };
         if (model.Image is null && DistantFeatures.Describe(input.Samples, input.Columns) is { } distant)
             input = input.AddNote(distant);
@@ -90,14 +90,11 @@ internal sealed record PredictionInput(Dataset Samples, int[] Positions, int Row
         return columns is [{ Holds: ParquetColumn.Pictures }] || (areNumeric && hasLists) ? columns : null;
     }
 
-    private static OptionValues ToSection(ManifestNormalisation statistics) =>
-        new(("mean", statistics.Mean), ("deviation", statistics.Deviation));
-
     // Training has then kept some features in float64 until they were normalised.
     private static bool NeedsDigits(ModelDescription description) =>
         description.Normalisation is { } statistics
         && !description.Settings.ContainsKey("data.image")
-        && Normalisation.Given(ToSection(statistics), new(statistics.Mean.Count, 0, null)).FindBlurred() >= 0;
+        && Normalisation.Given(statistics.ToSection(), new(statistics.Mean.Count, 0, null)).FindBlurred() >= 0;
 
     private static PredictionInput ReadTable(string path, SiteTable source, ModelDescription description)
     {

@@ -197,7 +197,7 @@ internal sealed class SavedModel
         if (Description.Settings.ContainsKey("data.tokens"))
             steps.Add("the tokens of data.tokens");
         if (Description.Normalisation is not null)
-            steps.Add("the mean and deviation of data.normalise");
+            steps.Add("the mean and deviation of data.normalise, unless the module comes from run.model() or LoadWeights");
         var general = Image is null ? "the transforms of the training data" : "the pixel scale and transforms of the training images";
         return steps.Count == 0 ? general : $"{general}, including {string.Join(", and ", steps)} (see the file's metadata)";
     }

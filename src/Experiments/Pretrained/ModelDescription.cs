@@ -19,7 +19,7 @@ internal sealed record ModelDescription
     private static readonly string[] _ignored = ["init", "path", "bias", "buffers", "frozen_buffers", "python_semantics", "cpu_backend"];
     private static readonly string[] _dataKeys = ["source", "split", "label", "tokens"];
 
-    /// <summary>The version of the description. It is 2 with <see cref="TableDescription.MissingValues"/>.</summary>
+    /// <summary>The version of the description. It is 2 with markers for gaps, and 3 with standardised targets.</summary>
     public int Format { get; init; } = 1;
 
     /// <summary>Dotted keys of the experiment file with their values as YAML, and the hashes of the model's code.</summary>
@@ -62,7 +62,12 @@ internal sealed record ModelDescription
             settings[ProgramHash] = program.Sha256;
         return new()
         {
-            Format = data.TableRules is { MissingValues.Count: > 0 } ? 2 : 1,
+            Format = data switch
+            {
+                { Normalisation.Targets: not null } => 3,
+                { TableRules.MissingValues.Count: > 0 } => 2,
+                _ => 1,
+            },
             Settings = settings,
             Shapes = [.. model.Layout.Slots.Select(slot => string.Join('x', slot.Shape.Where(length => length != 1).DefaultIfEmpty(1)))],
             Columns = data.Columns is { Count: <= MostColumns } columns ? columns : null,
@@ -96,9 +101,9 @@ internal sealed record ModelDescription
         try
         {
             var read = string.IsNullOrEmpty(json) ? null : JsonSerializer.Deserialize(json, ModelDescriptionJson.Default.ModelDescription);
-            if (read is not { Format: 1 or 2 } || read.Normalisation?.Mean.Count != read.Normalisation?.Deviation.Count)
+            if (read is not { Format: 1 or 2 or 3 } || read.Normalisation?.Mean.Count != read.Normalisation?.Deviation.Count)
                 return null;
-            if (read.Table?.MissingValues?.Contains(null) == true)
+            if (read.Table?.MissingValues?.Contains(null) == true || read.Normalisation?.Targets is not (null or [_, > 0]))
                 return null;
 
             // Earlier versions listed a repeated name twice.
@@ -120,7 +125,7 @@ internal sealed record ModelDescription
     {
         null => null,
         { Count: > MostColumns } => new([], []),
-        var means => new(means, section.List<double>("deviation")!),
+        _ => ManifestNormalisation.From(section),
     };
 
     // The keys directly below a section that have their value on the same line.

@@ -49,7 +49,8 @@ internal static class TimeSchema
             "How stale updates are down-weighted. The staleness s is the number of aggregations since the dispatch.")
         {
             Section = ExperimentSchema.Kinds(catalogue.Staleness) with { DefaultKind = "none" },
-            DefaultText = "constant if the schedule is asynchronous or buffered and no server_learning_rate is set; otherwise none",
+            DefaultText = "constant if the schedule is asynchronous or buffered and no server_learning_rate is set, except for fedasync, "
+                + "dual_averaging, fedau and inverse_probability; otherwise none",
         },
         Option.Decay("drop_out", 0, "Probability that a client drops out while it works, so that its update is lost.") with
         {

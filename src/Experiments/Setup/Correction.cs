@@ -43,8 +43,7 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
             setup => setup.Experiment.BuiltIn.Topology == "erdos-renyi" && setup.Experiment.Topology!.Options["redraw_every"] is not null),
         new("graph-header",
             "topology.path: the columns are read by position, although the header of the file describes another graph",
-            setup => setup.Experiment.Topology is var (kind, options)
-                && GraphFiles.HasContradictingHeader(setup.Experiment.Catalogue.Topologies.Named(kind), options)),
+            setup => HoldsForGraph(setup, GraphFiles.HasContradictingHeader)),
         new("task-evaluation",
             "model.kind: the task's test metrics are missing, or are computed with other inputs or buffers than its model should get",
             setup => setup.Architecture.Task is { NeedsCorrection: true }),
@@ -111,10 +110,25 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
             "evaluation.metrics: gradient_norm and sharpness lack the weight decay that training adds to the gradient",
             setup => setup.Experiment.ListLandscapeMetrics().Intersect([LandscapeMetrics.GradientNorm, LandscapeMetrics.Sharpness]).Any()
                 && ParameterGroupSetup.FindGradientDecay(setup.Experiment, setup.Local, setup.Problem.Layout) is not null),
+        new("numeric-order",
+            "data: clients and nodes are not numbered by the numbers in their names, so a graph or a list refers to other clients",
+            setup => setup.Data.Sensitivities.HasFlag(EarlierReading.TextOrder) || HoldsForGraph(setup, GraphFiles.DependsOnNumericOrder))
+        {
+            KeptAs = EarlierReading.TextOrder, Misleads = PairsClientsByNumber,
+        },
+        CreateReading("letter-case", EarlierReading.CaseSensitive,
+            "data: categories, classes or clients that differ only in letter case are treated as different"),
+        CreateReading("split-files", EarlierReading.WithSplitFiles,
+            "data.path: the model trains on files whose names mark them as test or validation files"),
+        CreateReading("copied-rows", EarlierReading.WithCopies,
+            "data: the held-out samples include copies of training samples, so their metrics are too good"),
     ];
 
     /// <summary>The reading by which a resumed run keeps the fault. With none, it continues by today's rule.</summary>
     public EarlierReading KeptAs { get; private init; }
+
+    /// <summary>Whether a run that it affects is wrong without it, and not merely different.</summary>
+    private Func<RunSetup, bool> Misleads { get; init; } = _ => true;
 
     /// <summary>Lists the corrections that matter to a new run in its resolved file.</summary>
     /// <exception cref="InputException">The experiment lists a correction that this version does not have.</exception>
@@ -137,7 +151,7 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
 
     /// <summary>Returns those that a stored run needs, but started without.</summary>
     public static IEnumerable<Correction> FindMissing(RunSetup setup) => setup.Experiment.Origin.IsStored
-        ? All.Append(_moduleSemantics).Where(one => !one.IsListedBy(setup.Experiment) && one.Affects(setup))
+        ? All.Append(_moduleSemantics).Where(one => !one.IsListedBy(setup.Experiment) && one.Affects(setup) && one.Misleads(setup))
         : [];
 
     /// <summary>Returns the names of the missing corrections that change a run from the round at which it is resumed.</summary>
@@ -156,6 +170,23 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
 
     // It tells two defaults apart for a DefaultChange. A run without it keeps the other default, so it is never missing.
     private static Correction CreateMark(string name, Func<Experiment, bool> applies) => new(name, "", setup => applies(setup.Experiment));
+
+    private static Correction CreateReading(string name, EarlierReading reading, string fault) =>
+        new(name, fault, setup => setup.Data.Sensitivities.HasFlag(reading)) { KeptAs = reading };
+
+    private static bool HoldsForGraph(RunSetup setup, Func<Kind, OptionValues, Nodes, bool> holds)
+    {
+        var experiment = setup.Experiment;
+        return experiment.Topology is var (kind, options) && options["path"] is not null
+            && holds(experiment.Catalogue.Topologies.Named(kind), options, new(setup.Clients, new(0)) { Origin = experiment.Origin });
+    }
+
+    // The nodes of a file may have the clients' names, which were then sorted alike.
+    private static bool PairsClientsByNumber(RunSetup setup)
+    {
+        var isGraphNamed = setup is { NodeNames: { } nodes, Data.ClientNames: { } clients } && NodeMatching.AreInOrder(nodes, clients);
+        return ClientOrder.RefersToNumbers(isGraphNamed ? setup.Experiment with { Topology = null } : setup.Experiment);
+    }
 
     // Whether a round may start at another batch than a client's first.
     private static bool StartsWithinEpochs(RunSetup setup)

@@ -21,6 +21,9 @@ internal sealed class SitePolicy
     /// <summary>The budget that the site enforces, or null.</summary>
     public PrivacyRule? Privacy { get; private set; }
 
+    /// <summary>With <see cref="Privacy"/>, a column of the site's file that needs normalisation, or null.</summary>
+    public string? ExtremeColumn { get; set; }
+
     /// <summary>Whether a rule names columns, so that files must be read by name.</summary>
     public bool LimitsColumns => _rules.ContainsKey(Columns) || _rules.ContainsKey(Label);
 

@@ -3,10 +3,8 @@ using ADRaffy.ENSNormalize;
 namespace Starling.Files.Inputs;
 
 /// <summary>Names in data files, of columns, classes and clients.</summary>
-internal static class Names
+internal static partial class Names
 {
-    private static readonly string[] _validation = ["validation", "valid", "val", "dev"];
-
     // A client's file may be compressed, as in north.csv.gz.
     private static readonly string[] _extensions = [".csv", ".tsv", ".txt", ".parquet", ".pq", ".npz", ".json", ".gz", ".bz2"];
 
@@ -18,12 +16,10 @@ internal static class Names
     public static string RemoveExtensions(string client) =>
         FindExtension(client) is { } extension ? RemoveExtensions(client[..^extension.Length]) : client;
 
-    /// <summary>The split that a file name suggests: <c>test</c>, <c>validation</c>, or otherwise <c>train</c>.</summary>
-    public static string SplitOf(string name)
-    {
-        var words = name.ToLowerInvariant().Split('/', '-', '_', '.', ' ');
-        return words.Contains("test") ? "test" : words.Intersect(_validation).Any() ? "validation" : "train";
-    }
+    /// <summary>Sorts names by the numbers in them, so that site10 follows site9, and otherwise as text.</summary>
+    public static IEnumerable<string> InNumericOrder(IEnumerable<string> names) => names
+        .OrderBy(name => Digits().Replace(name, number => number.Value.PadLeft(20, '0')), StringComparer.Ordinal)
+        .ThenBy(name => name, StringComparer.Ordinal);
 
     /// <summary>
     /// A name in the one form (Unicode's NFC) of all that look the same: é is one character, or e with an accent of its own as on a Mac.
@@ -94,4 +90,7 @@ internal static class Names
     /// <summary>What <see cref="Find"/> compares if no name matches exactly. NumPy writes "# " before the first name.</summary>
     public static string KeyOf(string name) =>
         Composed(name).TrimStart('#', ' ').Replace(' ', '_').Replace('-', '_').ToLowerInvariant();
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Digits();
 }

@@ -38,8 +38,12 @@ internal sealed class ParquetTable
     /// <param name="name">Name.</param>
     /// <param name="key">Key of the experiment file that gives it, for messages.</param>
     /// <exception cref="InputException">There is none.</exception>
-    public ParquetColumn Find(string name, string key) => Columns.FirstOrDefault(column => column.Name == name) ?? throw new InputException(
-        $"{Path}: there is no column '{name}'; set {key} to one of {Names.ListColumns([.. Columns.Select(column => column.Name)])}.");
+    public ParquetColumn Find(string name, string key)
+    {
+        string[] names = [.. Columns.Select(column => column.Name)];
+        return Columns.ElementAtOrDefault(Names.Find(names, name))
+            ?? throw new InputException($"{Path}: there is no column '{name}'; set {key} to one of {Names.ListColumns(names)}.");
+    }
 
     /// <summary>Returns the columns that none of the given names selects, by the rules of <see cref="Names.Find"/>.</summary>
     public IEnumerable<ParquetColumn> ListExcept(IEnumerable<string?> others)

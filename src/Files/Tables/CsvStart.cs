@@ -18,6 +18,9 @@ internal sealed partial record CsvStart(int Line, char Separator, string[] Colum
     /// <summary>For a table without a header, whether its only column contains numbers that are separated by spaces.</summary>
     public bool HasSpacedNumbers { get; init; }
 
+    /// <summary>For a table without a header, the columns that are empty in all rows.</summary>
+    public HashSet<int> EmptyColumns { get; init; } = [];
+
     /// <summary>The names before <see cref="RenameRepeated"/>.</summary>
     public string[] WrittenColumns { get => field ?? Columns; private init; }
 

@@ -1,150 +1,143 @@
-using nietras.SeparatedValues;
+using CsvHelper;
 
 namespace Starling.Files.Tables;
 
-/// <summary>Text files of cells in rows: quotes as in RFC 4180, and the separators that spreadsheets write.</summary>
-internal static class CsvText
+/// <summary>Text files of cells in rows. Quotes are as in RFC 4180, but one inside a cell that starts without one is text.</summary>
+internal static partial class CsvText
 {
+    private const int MaxRowBytes = 1 << 26;
+
+    /// <summary>Gets one row and its line, 1-based, and says whether to go on.</summary>
+    public delegate bool RowVisitor(int line, Row row);
+
     /// <summary>The separators that are tried, in this order.</summary>
-    internal static IReadOnlyList<char> Separators { get; } = [',', ';', '\t', '|'];
-
-    /// <summary>Reads a table of numbers without names of columns: cells separated as in other tables, or by spaces. Lines above the first
-    /// number, empty ones, and what stands behind a <c>#</c> of its own are left out.</summary>
-    /// <param name="path">The file.</param>
-    /// <exception cref="InputException">The file is missing, damaged or no text, or has decimal commas beside decimal points.</exception>
-    public static IReadOnlyList<NumberRow> ReadNumbers(string path) => Read<IReadOnlyList<NumberRow>>(path, text =>
-    {
-        var (all, rows) = (text.ReadToEnd(), new List<NumberRow>());
-        var separator = SeparatorOfNumbers(all);
-        var numbers = new CsvNumbers(separator);
-        ForEachRow(new StringReader(all), separator, (line, row) =>
-        {
-            string[] cells = [.. row.Cells().SelectMany(Words).TakeWhile(cell => cell != "#")];
-            var values = Array.ConvertAll(cells, cell => numbers.ReadOrFlag(cell, line, out var value) is null ? value : double.NaN);
-            if (cells.Length > 0 && (rows.Count > 0 || !Array.TrueForAll(values, double.IsNaN)))
-                rows.Add(new(line, cells, values));
-            return true;
-        });
-        if (numbers.Fault is { } fault)
-            throw new InputException($"{path}: {fault}");
-
-        // Behind the last column there may be a separator in every row.
-        var width = rows.Count == 0 ? 0 : rows.Max(row => Array.FindLastIndex(row.Cells, cell => cell.Length > 0)) + 1;
-        return [.. rows.Select(row => row.Cells.Length <= width ? row : new(row.Line, row.Cells[..width], row.Values[..width]))];
-    });
+    public static IReadOnlyList<char> Separators { get; } = [',', ';', '\t', '|'];
 
     /// <summary>Opens a file as text and reads it.</summary>
-    internal static T Read<T>(string path, Func<TextReader, T> read) =>
+    public static T Read<T>(string path, Func<TextReader, T> read) =>
         InputFile.Read(path, file => TextFile.Read(path, file, TextRules.Utf8, read));
 
-    /// <summary>The cells of a single line.</summary>
-    internal static string[] Cells(string line, char separator)
+    /// <summary>Returns the cells of a single line, or none if all are empty.</summary>
+    /// <param name="checksQuotes">Whether a quoted cell that does not end with its quote gives no cells either.</param>
+    public static string[] Cells(string line, char separator, bool checksQuotes = false)
     {
-        string[] cells = [];
-        ForEachRow(new StringReader(line), separator, (_, row) =>
-        {
-            cells = row.Cells();
-            return false;
-        });
-        return cells;
+        using var reader = CsvReader.FromText(line, new() { Separator = separator, HasHeader = false, TrimWhitespace = true });
+        var row = new Row(reader);
+        if (!reader.Read() || row.IsEmpty || (checksQuotes && FindOpenQuote(reader) is not null))
+            return [];
+        return [.. Enumerable.Range(0, row.Count).Select(column => row[column].ToString())];
     }
 
-    /// <summary>Visits rows until told to stop; rows without anything in their cells are left out.</summary>
-    /// <param name="text">The text.</param>
-    /// <param name="separator">What stands between cells.</param>
-    /// <param name="visit">Gets the line, 1-based, and the row; says whether to go on.</param>
-    /// <param name="keepsEmptyRows">Whether rows of empty cells are visited too. Blank lines never are.</param>
-    internal static void ForEachRow(TextReader text, char separator, RowVisitor visit, bool keepsEmptyRows = false)
+    /// <summary>Visits the rows below the start of a table, except for empty ones. Returns whether a row has a single quote.</summary>
+    /// <param name="text">The text, which has been read up to the end of the start's line.</param>
+    /// <param name="rules">Those of a table of samples, or null. A prediction also gets the rows whose cells are all empty.</param>
+    /// <exception cref="InputException">A quoted cell does not end with its quote.</exception>
+    public static bool ForEachRow(string path, TextReader text, CsvStart start, RowVisitor visit, TableRules? rules = null)
     {
-        using var reader = Sep.New(separator).Reader(options => options with
+        var (isMalformed, hasSingleQuote) = (false, false);
+        using var reader = CsvReader.Create(text, leaveOpen: true, options: new()
         {
+            Separator = start.Separator,
             HasHeader = false,
-            Unescape = true,
-            Trim = SepTrim.All,
-            DisableColCountCheck = true,
-            CultureInfo = CultureInfo.InvariantCulture,
-        }).From(text);
-        var isFirst = true;
-        foreach (var row in reader)
+            TrimWhitespace = true,
+            TrackLineNumbers = true,
+            MaxRecordSize = MaxRowBytes,
+            OnMalformedRecord = _ => isMalformed = true,
+        });
+        var row = new Row(reader);
+        while (ReadRow(path, reader, start))
         {
-            // Without a header, Sep gives the first row the number of the line behind it.
-            var line = isFirst ? 1 : row.LineNumberFrom;
-            isFirst = false;
-            if (keepsEmptyRows ? row.ColCount == 1 && row.Span.IsWhiteSpace() : IsEmpty(row))
-                continue;
-            if (!visit(line, new Row(row)))
-                return;
+            var line = start.Line + (int)reader.LineNumber;
+            if (isMalformed)
+            {
+                CheckQuotes(path, reader, line, rules?.Text.Run ?? RunOrigin.New);
+                hasSingleQuote |= reader.RawRecord.Count((byte)'"') % 2 == 1;
+                isMalformed = false;
+            }
+
+            if ((rules?.Use == TableUse.Prediction || !row.IsEmpty) && !visit(line, row))
+                break;
+        }
+
+        return hasSingleQuote;
+    }
+
+    private static bool ReadRow(string path, CsvReader reader, CsvStart start)
+    {
+        try
+        {
+            return reader.Read();
+        }
+        catch (CsvFormatException e)
+        {
+            throw new InputException(
+                $"{path}, line {start.Line + e.LineNumber}: the row exceeds {MaxRowBytes >> 20} MiB; check that its quotes are closed.");
         }
     }
 
-    private static bool IsEmpty(SepReader.Row row)
+    private static void CheckQuotes(string path, CsvReader reader, int line, RunOrigin origin)
     {
-        for (var i = 0; i < row.ColCount; i++)
+        if (FindOpenQuote(reader) is not { } column)
+            return;
+        var cells = Enumerable.Range(0, column + 1).Select(cell => reader.GetString(cell).ReplaceLineEndings("\n")).ToArray();
+        line += cells[..^1].Sum(cell => cell.AsSpan().Count('\n'));
+        var fault = $"{path}, line {line}: cell {column + 1} starts with a quote (\"), but does not end with the closing one; remove the "
+            + "quote, or quote the whole cell and double the quotes in it.";
+        if (cells[^1].TrimEnd().Contains('\n'))
+            throw new InputException(origin.IsStored ? $"{fault} This run has lost the rows behind it, so it must be repeated." : fault);
+        origin.Reject(fault);
+    }
+
+    // The reader reports only the first irregular quote of a row, which may be a harmless one.
+    private static int? FindOpenQuote(CsvReader reader)
+    {
+        for (var column = 0; column < reader.FieldCount; column++)
         {
-            if (!row[i].Span.Trim().IsEmpty)
-                return false;
+            if (reader.GetRawSpan(column).Trim(" \t"u8) is [(byte)'"', ..] cell && !QuotedCell().IsMatch(Encoding.UTF8.GetString(cell)))
+                return column;
         }
 
-        return true;
+        return null;
     }
 
-    // Commas last: where there is another separator, they are decimal ones.
-    private static char SeparatorOfNumbers(string text)
+    [GeneratedRegex("""\A"(?>[^"]+|"")*"\z""")]
+    private static partial Regex QuotedCell();
+
+    /// <summary>The current row of a reader.</summary>
+    public sealed class Row(CsvReader reader)
     {
-        var first = text.AsSpan();
-        foreach (var line in text.AsSpan().EnumerateLines())
-        {
-            if (line.TrimStart().StartsWith('#') || !line.ContainsAnyInRange('0', '9'))
-                continue;
-            first = line;
-            break;
-        }
-
-        return first.Contains(';') ? ';' : first.Contains('|') ? '|' : first.Contains('\t') ? '\t' : ',';
-    }
-
-    private static string[] Words(string cell) =>
-        cell.Length == 0 ? [cell] : cell.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-
-    /// <summary>The cells of one row.</summary>
-    internal static string[] Cells(this Row row)
-    {
-        var cells = new string[row.Count];
-        for (var i = 0; i < cells.Length; i++)
-            cells[i] = row[i].ToString();
-        return cells;
-    }
-
-    /// <summary>Gets one row; says whether to go on.</summary>
-    internal delegate bool RowVisitor(int line, Row row);
-
-    /// <summary>One row.</summary>
-    internal readonly ref struct Row(SepReader.Row row)
-    {
-        private readonly SepReader.Row _row = row;
+        private char[] _cell = [];
 
         /// <summary>Number of cells.</summary>
-        public int Count => _row.ColCount;
+        public int Count => reader.FieldCount;
 
         /// <summary>Whether all cells are empty.</summary>
-        public bool IsEmpty => IsEmpty(_row);
-
-        /// <summary>A cell without quotes and outer spaces.</summary>
-        public ReadOnlySpan<char> this[int column] => _row[column].Span.Trim();
-
-        /// <summary>Reads a number without a comma, finite in float32; twice as fast as .NET, and to the same bits.</summary>
-        /// <returns>False for everything else, also for some numbers.</returns>
-        public bool TryRead(int column, out double value)
+        public bool IsEmpty
         {
-            var cell = _row[column];
-            value = cell.TryParse(out double number) ? number : double.NaN;
-            return float.IsFinite((float)value) && !cell.Span.Contains(',');
+            get
+            {
+                var column = 0;
+                while (column < Count && this[column].IsEmpty)
+                    column++;
+                return column == Count;
+            }
         }
+
+        /// <summary>A cell without quotes and outer spaces. It is valid until the next cell is read.</summary>
+        public ReadOnlySpan<char> this[int column]
+        {
+            get
+            {
+                var bytes = reader.GetSpan(column);
+                if (_cell.Length < bytes.Length)
+                    _cell = new char[2 * bytes.Length];
+                return _cell.AsSpan(0, Encoding.UTF8.GetChars(bytes, _cell)).Trim();
+            }
+        }
+
+        /// <summary>Reads a number without a comma, finite in float32; faster than .NET, and to the same bits.</summary>
+        /// <returns>False for everything else, also for some numbers.</returns>
+        public bool TryRead(int column, out double value) =>
+            reader.TryParse(column, out value) && float.IsFinite((float)value) && !reader.GetSpan(column).Contains((byte)',');
     }
 }
-
-/// <summary>A row of a table of numbers.</summary>
-/// <param name="Line">Its line, 1-based.</param>
-/// <param name="Cells">What stands in its cells.</param>
-/// <param name="Values">The numbers; NaN where a cell holds none.</param>
-internal sealed record NumberRow(int Line, string[] Cells, double[] Values);

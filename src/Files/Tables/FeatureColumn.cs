@@ -51,6 +51,9 @@ internal sealed class FeatureColumn
 
     public bool HasNumbers { get; set; }
 
+    /// <summary>Whether its numbers count the rows, as those of an ID do.</summary>
+    public bool CountsRows { get; set; }
+
     public TableFinding? FirstText { get; set; }
 
     public TableFinding? FirstGap { get; set; }

@@ -9,6 +9,7 @@ internal static class MissingHeader
     private static readonly char[] _separators = ['\t', ';', ',', '|'];
 
     /// <summary>Finds the delimiter and the first row, below any title. Returns null if the text is empty.</summary>
+    /// <remarks>It may read the whole text, to find <see cref="CsvStart.EmptyColumns"/>.</remarks>
     public static CsvStart? FindStart(TextReader text)
     {
         var lines = new List<string>();
@@ -26,6 +27,7 @@ internal static class MissingHeader
         return CreateStart(titles, separator, width) with
         {
             Above = firstTitle < titles ? $"the text above line {titles + 1} is not a row and was skipped" : null,
+            EmptyColumns = FindEmptyColumns(rows.Skip(titles), text, separator, width),
             HasSpacedNumbers = width == 1 && 2 * filled.Count(HasSpacedNumbers) > filled.Count,
         };
     }
@@ -71,9 +73,24 @@ internal static class MissingHeader
     private static bool HasSpacedNumbers(string line) =>
         line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is { Length: > 1 } words && Array.Exists(words, CsvNumbers.IsNumber);
 
-    private static bool IsTitle(string[] cells, int width) =>
-        cells.Length == 0
-        || (width > 1 && cells[0] != "" && !CsvNumbers.IsNumber(cells[0]) && cells.Skip(1).All(cell => cell == ""));
+    // A separator may split a title, as in "Export, 5 March 2026".
+    private static bool IsTitle(string[] cells, int width)
+    {
+        var length = Array.FindLastIndex(cells, cell => cell != "") + 1;
+        return length == 0 || (length < Math.Min(width, 3) && cells[0] != "" && !Array.Exists(cells, CsvNumbers.IsNumber));
+    }
+
+    private static HashSet<int> FindEmptyColumns(IEnumerable<string[]> firstRows, TextReader rest, char separator, int width)
+    {
+        var empty = Enumerable.Range(0, width).ToHashSet();
+        foreach (var cells in firstRows)
+            RemoveFilled(cells);
+        while (empty.Count > 0 && rest.ReadLine() is { } line)
+            RemoveFilled(CsvText.Cells(line, separator));
+        return empty;
+
+        void RemoveFilled(string[] cells) => empty.RemoveWhere(column => column < cells.Length && cells[column] != "");
+    }
 
     private static double[] ParseNumbers(string[] cells) =>
     [

@@ -8,9 +8,10 @@ internal sealed class Relabelling
     private readonly Dictionary<string, string> _replacements = [];
     private readonly Dictionary<string, string> _unused = [];
     private readonly Dictionary<string, string?> _cache = [];
+    private readonly Spellings _labels;
 
     /// <exception cref="InputException">Two entries are the same label.</exception>
-    public Relabelling(OptionValues mapping)
+    public Relabelling(OptionValues mapping, RunOrigin origin)
     {
         foreach (var (label, replacement) in mapping)
         {
@@ -19,10 +20,15 @@ internal sealed class Relabelling
                 throw new InputException($"data.relabel: '{_unused[key]}' and '{label}' are the same label; remove one.");
             _unused.Add(key, label);
         }
+
+        _labels = new(_replacements.Keys, origin);
     }
 
     /// <summary>The labels of the mapping that have not occurred so far.</summary>
     public IReadOnlyList<string> Unused => [.. _unused.Values];
+
+    /// <summary>Whether a label that changes has occurred in another case.</summary>
+    public bool HasOtherCases { get; private set; }
 
     /// <summary>Returns the replacement of a label, or null if it has none.</summary>
     public string? FindReplacement(ReadOnlySpan<char> cell, char separator = ',')
@@ -31,6 +37,8 @@ internal sealed class Relabelling
         if (cache.TryGetValue(cell, out var replacement))
             return replacement;
         var key = TableCells.Canonicalise(cell, separator);
+        HasOtherCases |= key.Length > 1 && _labels.FindVariant(key) is { } listed && _replacements[listed] != key;
+        key = _labels.Respell(key);
         replacement = _replacements.GetValueOrDefault(key);
         _unused.Remove(key);
         if (_cache.Count < MaxCached)

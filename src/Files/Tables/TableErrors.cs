@@ -1,7 +1,7 @@
 namespace Starling.Files.Tables;
 
 /// <summary>Turns what was found in the columns of a dataset into one error, with the keys that would make it readable.</summary>
-internal sealed class TableErrors
+internal sealed partial class TableErrors
 {
     private const int MaxListed = 20;
 
@@ -12,27 +12,27 @@ internal sealed class TableErrors
     private readonly List<FeatureColumn> _toIgnore = [];
     private readonly HashSet<string> _markers = [];
     private bool _hasGaps;
+    private int _misleadingColumns;
 
-    private TableErrors(TableReader reader) => _reader = reader;
+    public TableErrors(TableReader reader)
+    {
+        _reader = reader;
+        if (reader.MissingHeader is { } header)
+            _findings.Add(header);
+        foreach (var column in reader.Columns)
+            CheckColumn(column);
+        if (reader.FirstLabelGap is { } gap)
+            _findings.Add($"{Shorten(gap)}, so the row has no label");
+        _markers.UnionWith(reader.UndeclaredLabelMarkers);
+    }
+
+    /// <summary>Whether the table could be trained on, although some of its columns would mislead.</summary>
+    public bool IsReadable => _faults.Count == 0 && _findings.Count == _misleadingColumns;
 
     private TableRules Rules => _reader.Rules;
 
     /// <summary>Returns one error for each column that needs a correction, and one for all that need a key.</summary>
-    public static List<string> List(TableReader reader)
-    {
-        var errors = new TableErrors(reader);
-        if (reader.MissingHeader is { } header)
-            errors._findings.Add(header);
-        foreach (var column in reader.Columns)
-            errors.CheckColumn(column);
-        if (reader.FirstLabelGap is { } gap)
-            errors._findings.Add($"{errors.Shorten(gap)}, so the row has no label");
-        errors._markers.UnionWith(reader.UndeclaredLabelMarkers);
-        List<string> all = [.. errors._faults.Take(MaxListed)];
-        if (errors._findings.Count > 0)
-            all.Add(errors.DescribeKeys());
-        return all;
-    }
+    public List<string> List() => _findings.Count > 0 ? [.. _faults.Take(MaxListed), DescribeKeys()] : [.. _faults.Take(MaxListed)];
 
     private static string QuoteName(string name) =>
         name.Length > 0 && name.All(letter => char.IsLetterOrDigit(letter) || letter == '_')
@@ -52,6 +52,11 @@ internal sealed class TableErrors
             CheckMixed(column, text);
         else if (column.IsCategorical)
             CheckCategories(column);
+        else if (column.CountsRows)
+            LeaveOut(column, "counts the rows, as an ID does, and may give the label away", "list the features in data.columns");
+        else if (column is { FirstGap: not null, HasNumbers: false, DeclaredFill: null, FirstNonFinite: null }
+            && Rules.Use == TableUse.Simulation)
+            LeaveOut(column, "has no values");
         else if (column is { FirstGap: { } gap, DeclaredFill: null } && Rules.Missing is not TableRules.Mean)
         {
             _findings.Add(Shorten(gap));
@@ -95,11 +100,24 @@ internal sealed class TableErrors
             _findings.Add(column.DescribeExcess());
             _toIgnore.Add(column);
         }
+        else if (!column.IsDeclared && 2 * column.Values.Count(Date().IsMatch) > column.Values.Count)
+        {
+            LeaveOut(column, $"holds dates, such as {Names.List([column.Values[0]], "values")}", "name it in data.categories");
+            _misleadingColumns -= isEncoded ? 0 : 1;
+        }
         else if (!isEncoded)
         {
             _findings.Add($"column '{column.Name}' contains text, such as {Names.List([column.Values[0]], "values")}");
             _toEncode.Add(column);
         }
+    }
+
+    // A column that the user can insist on is only misleading.
+    private void LeaveOut(FeatureColumn column, string reason, string? howToKeep = null)
+    {
+        _findings.Add($"column '{column.Name}' {reason}{(howToKeep is null ? "" : $" (to keep it, {howToKeep})")}");
+        _toIgnore.Add(column);
+        _misleadingColumns += howToKeep is null ? 0 : 1;
     }
 
     private string Shorten(TableFinding finding) => $"{finding}".Replace($"{_reader.FirstPath}, ", "", StringComparison.Ordinal);
@@ -147,4 +165,9 @@ internal sealed class TableErrors
             return FormatList(declared);
         return Rules.Use == TableUse.Site ? FormatList(column.Values.Order(StringComparer.Ordinal)) : TableRules.Auto;
     }
+
+    // 2026-03-02, 2.3.2026, 3/2/26, 2 March 2026 or Mar 2, 2026, perhaps with a time.
+    [GeneratedRegex(
+        @"^(\d{4}([-/.]\d\d?){2}|(\d\d?[-/.] ?){2}(\d\d){1,2}|(\d\d?[-. ]+\p{L}{3,9}|\p{L}{3,9}\.? \d\d?)[-., ]+(\d\d){1,2})([T ]|$)")]
+    private static partial Regex Date();
 }

@@ -158,7 +158,7 @@ internal sealed class TableRows(string path, TableReader reader, string label, c
         }
 
         if (_faults.Count > 0)
-            throw new InputException([.. _faults, .. TableErrors.List(reader)]);
+            throw new InputException([.. _faults, .. new TableErrors(reader).List()]);
         if (_kept == 0 && _firstDrop is not null)
             throw new InputException($"{_firstDrop}, and no other row is usable either; correct the column, or leave it out.");
         if (_kept == 0)

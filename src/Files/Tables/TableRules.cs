@@ -18,6 +18,12 @@ internal sealed record TableRules(string Label)
     /// <summary>The feature columns in the order wanted, or null for all other columns in file order.</summary>
     public IReadOnlyList<string>? Columns { get; init; }
 
+    /// <summary>Whether the experiment lists the features, so that none of them is there by accident.</summary>
+    public bool AreColumnsListed { get; init; }
+
+    /// <summary>Whether one file has all training samples, so that a column which it leaves empty has no values.</summary>
+    public bool HasOneFile { get; init; }
+
     public IReadOnlyList<string> IgnoredColumns { get; init; } = [];
 
     /// <summary>Null, <see cref="Auto"/>, or <see cref="OptionValues"/> with that word or a list of values for each column.</summary>
@@ -56,6 +62,7 @@ internal sealed record TableRules(string Label)
     {
         HasHeader = options["header"] is not false,
         Columns = options.List<string>("columns"),
+        AreColumnsListed = options["columns"] is not null,
         IgnoredColumns = options.List<string>("ignore_columns") ?? [],
         Categories = options["categories"],
         Missing = options["missing"],

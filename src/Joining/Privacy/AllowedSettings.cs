@@ -25,7 +25,8 @@ internal static class AllowedSettings
     [
         // These decide how one row becomes one gradient, which is then clipped.
         "data.features", "data.classes", "data.image", "data.columns", "data.categories", "data.missing", "data.relabel",
-        "data.missing_values", "data.normalise.mean", "data.normalise.deviation", "model.bias", "model.hidden", "model.class_weights",
+        "data.missing_values", "data.normalise.mean", "data.normalise.deviation", "data.normalise.targets", "model.bias", "model.hidden",
+        "model.class_weights",
 
         // NoisySteps charges for these.
         "local.steps", "local.epochs", "local.batch_size", "local.privacy.clip", "local.privacy.noise_multiplier",
@@ -62,7 +63,8 @@ internal static class AllowedSettings
             return;
         }
 
-        if (_anyValue.Contains(key) || node is ScalarNode { IsNull: true })
+        if (_anyValue.Contains(key) || node is ScalarNode { IsNull: true }
+            || (key, node) is ("data.normalise", ScalarNode { Text: "false" }))
             return;
         var isListedSection = _anyValue.Concat(_words.Keys).Any(listed => listed.StartsWith($"{key}.", StringComparison.Ordinal));
         if (node is not MapNode section || !isListedSection)

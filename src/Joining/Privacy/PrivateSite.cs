@@ -1,4 +1,5 @@
 using Starling.Algorithms.Privacy;
+using Starling.Experiments.Setup.Data;
 
 namespace Starling.Joining.Privacy;
 
@@ -20,6 +21,13 @@ internal sealed class PrivateSite
     public PrivateSite(PrivacyRule rule, PrivateOptions options, Welcome welcome, OfferedExperiment offer, long roundsDone)
     {
         CheckExperiment(welcome, offer);
+        if (options.ExtremeColumn is { } column && ScaleDefaults.IsUnset(offer.Experiment))
+        {
+            throw new PrivacyRefusal(
+                ScaleDefaults.Features,
+                $"{column} has very large or very small values; have this key set to public values, or to false to use them as they are");
+        }
+
         _rule = rule;
         _client = options.Client;
         _steps = NoisySteps.From(offer.Experiment.Local, rule.Samples);
@@ -95,4 +103,8 @@ internal sealed class PrivateSite
 
 /// <summary>The options of <c>starling join</c> that a private site uses.</summary>
 /// <param name="Report">Receives lines for the site's user.</param>
-internal sealed record PrivateOptions(int Client, string DataFile, Action<string> Report);
+internal sealed record PrivateOptions(int Client, string DataFile, Action<string> Report)
+{
+    /// <inheritdoc cref="SitePolicy.ExtremeColumn"/>
+    public string? ExtremeColumn { get; init; }
+}

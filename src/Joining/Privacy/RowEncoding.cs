@@ -16,8 +16,9 @@ internal sealed class RowEncoding
     private readonly Dictionary<string, float> _relabelled;
     private readonly GapMarkers _markers;
     private readonly bool _takesIndices;
-    private readonly Dictionary<string, int> _classes;
-    private readonly Dictionary<string, int>?[] _categories;
+    private readonly Spellings _classes;
+    private readonly Spellings _relabelledKeys;
+    private readonly Spellings?[] _categories;
     private readonly Normalisation? _normalisation;
     private readonly double[]? _classWeights;
 
@@ -34,11 +35,12 @@ internal sealed class RowEncoding
         if (Columns.Count > 0 && Columns.Sum(column => column.CountFeatures()) != Input.Features)
             throw new PrivacyRefusal("data.columns", "they do not match data.features; have both corrected");
         _classes = NumberValues(offer.FindValues("data.class_names") ?? []);
-        _takesIndices = !_classes.Keys.Any(CsvNumbers.IsNumber);
+        _takesIndices = !_classes.Values.Any(CsvNumbers.IsNumber);
 
         // If the server's texts were parsed for each matching row, the loading time would count those rows.
         _relabelled = (Rules.Relabel ?? OptionValues.None).ToDictionary(
             entry => TableCells.Canonicalise(entry.Name), entry => ParseLabel(TableCells.Canonicalise((string)entry.Value!)));
+        _relabelledKeys = new(_relabelled.Keys, RunOrigin.New);
         _categories = [.. Columns.Select(column => column.Categories is null ? null : NumberValues(column.Categories))];
         _normalisation = data.Normalise is null ? null : Normalisation.Given(data.Normalise, Input);
         _classWeights = (ClassWeights.Find(offer.Experiment) as IEnumerable<double>)?.ToArray();
@@ -63,7 +65,7 @@ internal sealed class RowEncoding
     public float ParseCell(int column, string cell, char separator)
     {
         // A listed category, such as NA for Namibia, is no gap.
-        var position = _categories[column]?.GetValueOrDefault(TableCells.Canonicalise(cell, separator), -1) ?? -1;
+        var position = _categories[column]?.Find(TableCells.Canonicalise(cell, separator)) ?? -1;
         var isGap = (_markers.Contains(cell, separator) || TableCells.IsGap(cell)) && position < 0;
         if (isGap && Rules.Missing is TableRules.Drop)
             return float.NaN;
@@ -78,7 +80,7 @@ internal sealed class RowEncoding
         var isGap = _markers.Contains(label, separator);
         label = TableCells.Canonicalise(label, separator);
         var parsed = ParseLabel(label);
-        var value = _relabelled.GetValueOrDefault(label, isGap ? float.NaN : parsed);
+        var value = _relabelled.GetValueOrDefault(_relabelledKeys.Respell(label), isGap ? float.NaN : parsed);
         var isFinite = float.IsFinite(value);
         foreach (var cell in cells.Span)
             isFinite &= float.IsFinite(cell);
@@ -99,12 +101,11 @@ internal sealed class RowEncoding
             throw new NotFiniteNumberException(e.Message);
         }
 
-        var sample = CreateDataset(features, row.Label);
+        var sample = CreateDataset(features, _normalisation?.Targets?.Apply(row.Label) ?? row.Label);
         return _classWeights is null ? sample : sample.WithClassWeights(_classWeights);
     }
 
-    private static Dictionary<string, int> NumberValues(IEnumerable<string> values) =>
-        values.Select((value, index) => (Key: TableCells.Canonicalise(value), index)).DistinctBy(value => value.Key).ToDictionary();
+    private static Spellings NumberValues(IReadOnlyList<string> values) => new(TableEncoding.ListCanonical(values), RunOrigin.New);
 
     private static float ParseNumber(string cell, char separator) =>
         new CsvNumbers(separator).ReadOrFlag(cell, line: 1, out var value) is null ? (float)value : float.NaN;
@@ -113,7 +114,8 @@ internal sealed class RowEncoding
     {
         if (Input.Classes == 0)
             return ParseNumber(label, ',');
-        if (!_classes.TryGetValue(label, out var index))
+        var index = _classes.Find(label);
+        if (index < 0)
         {
             var isIndex = int.TryParse(label, CultureInfo.InvariantCulture, out index) && _takesIndices;
             if (!isIndex)

@@ -146,7 +146,8 @@ internal sealed class ModelEvaluation
         return values;
     }
 
-    private double Regulariser(Vector x) => _setup.Architecture.Regulariser?.Value(x) ?? 0;
+    private double Regulariser(Vector x) =>
+        (_setup.Architecture.Regulariser?.Value(x) ?? 0) * (_setup.Data.Train.TargetScale?.LossFactor ?? 1);
 
     private SampleResults TrainResults(Vector x)
     {

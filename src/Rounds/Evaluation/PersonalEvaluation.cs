@@ -41,8 +41,12 @@ internal sealed class PersonalEvaluation
                 _ => models.AdaptPersonalModel(client, new(f, round, _workers.Cancellation))
                     ?? Adapted((models as ClientModels)?.ModelFor(f)?.Parameters ?? common, f),
             };
-            Take(objective.Evaluate(own, tests.Samples, rows), results.Personal, place);
-            Take(objective.Evaluate(common, tests.Samples, rows), results.Common, place);
+            foreach (var (model, into) in new[] { (own, results.Personal), (common, results.Common) })
+            {
+                var evaluated = objective.Evaluate(model, tests.Samples, rows);
+                evaluated.RestoreUnit(tests.Samples.TargetScale, 0, rows.Length);
+                Take(evaluated, into, place);
+            }
         });
         return results;
     }

@@ -1,4 +1,5 @@
 using Starling.Algorithms.Federated;
+using Starling.Experiments.Setup.Data;
 
 namespace Starling.Runs.Keys;
 
@@ -33,6 +34,8 @@ internal static class DerivedValues
         string?[] others =
         [
             DerivedDefaults.Order,
+            ScaleDefaults.Features,
+            ScaleDefaults.Targets,
             keys.ContainsKey("aggregation.kind") ? DerivedDefaults.Weighting : null,
             keys.GetValueOrDefault(DerivedDefaults.Objective) == GlobalObjectives.Samples ? DerivedDefaults.Objective : null,
         ];

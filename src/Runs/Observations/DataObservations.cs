@@ -71,9 +71,8 @@ internal static class DataObservations
     /// <inheritdoc cref="FindRemedy(ObservedRun)"/>
     public static string? FindRemedy(Training.Data.DataInspection? inspection) => inspection switch
     {
-        { HasMeasuredLabels: true } => "The labels look like measurements; set model.loss: half_squared_error.",
         { UntrainedShare: > 0.5 } => "Most test samples have a class that no training sample has; check the labels.",
-        { LargeValues: { } finding } => $"Set data.normalise: true, because {finding}.",
+        { ExtremeValues: { } finding } => $"Set data.normalise: true, because {finding}.",
         _ => null,
     };
 }

@@ -137,7 +137,7 @@ internal static class LearningObservations
     public static Observation StillImproves { get; } = new("still_improves", run =>
     {
         if (run.Records.Count == 0 || !run.IsComplete || run.Records[^1].TestAccuracy >= run.Experiment.Evaluation.StopAtAccuracy
-            || HasFallen.In(run) is not null || run.Inspection is { HasMeasuredLabels: true } or { UntrainedShare: >= Jump })
+            || HasFallen.In(run) is not null || run.Inspection is { UntrainedShare: >= Jump })
             return null;
 
         // More rounds are not the remedy for the first, and cannot improve the second.

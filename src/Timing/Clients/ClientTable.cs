@@ -83,9 +83,8 @@ internal sealed class ClientTable
             $"{path}: the file is empty; its first line must name the columns {string.Join(", ", format.Arrays)}.");
         var (faults, numbers) = (new List<string>(), new CsvNumbers(start.Separator));
         var columns = ColumnsOf(path, start, format, faults);
-        CsvText.ForEachRow(text, start.Separator, (below, row) =>
+        CsvText.ForEachRow(path, text, start, (line, row) =>
         {
-            var line = start.Line + below;
             if (start.FaultOf(row) is { } fault)
                 faults.Add($"{path}, line {line}: {fault}.");
             foreach (var (name, (column, values)) in columns)

@@ -79,7 +79,7 @@ internal sealed partial class LinkTable
         using var rows = new StringReader(content);
         for (var line = 0; line < table._start.Line; line++)
             rows.ReadLine();
-        CsvText.ForEachRow(rows, table._start.Separator, table.Add);
+        CsvText.ForEachRow(path, rows, table._start, table.Add);
         if ((table._numbers.Fault ?? table._numbers.Doubt) is { } unclear)
             table._faults.Add($"{path}: {unclear}");
         return table._faults.Count == 0 ? table : throw new InputException([.. table._faults.Take(MaxFaults)]);
@@ -104,10 +104,8 @@ internal sealed partial class LinkTable
     public static int? NumberOf(string host) =>
         int.TryParse(host, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private bool Add(int below, CsvText.Row row)
+    private bool Add(int line, CsvText.Row row)
     {
-        var line = _start.Line + below;
-
         // A row may end before its remarks.
         var last = Math.Max(Math.Max(_columns.From.Index, _columns.To.Index), Math.Max(_columns.Rate.Index, _columns.Latency.Index));
         if (_start.FaultOf(row) is { } fault && !(row.Count > last && row.Count < _start.Columns.Length && _columns.Unused.Length > 0))

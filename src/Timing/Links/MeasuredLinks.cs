@@ -107,10 +107,9 @@ internal sealed class MeasuredLinks
         };
     }
 
-    // Numbers are sorted by value, and names as text.
     private static string[] Numbered(IEnumerable<string> hosts, int clients, string subject)
     {
-        string[] names = [.. hosts.Distinct().OrderBy(LinkTable.NumberOf).ThenBy(name => name, StringComparer.Ordinal)];
+        string[] names = [.. Names.InNumericOrder(hosts.Distinct())];
         return names.Length == clients ? names : throw new InputException(
             $"{subject} {names.Length} machines ({string.Join(", ", names)}), but the experiment has {clients} clients; "
             + "each client needs one name or address that is the same everywhere.");

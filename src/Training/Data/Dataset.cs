@@ -72,6 +72,9 @@ public sealed class Dataset
     /// <summary>The factor of each class's loss, or null for 1.</summary>
     internal double[]? ClassWeights { get; private init; }
 
+    /// <summary>How <see cref="Targets"/> were standardised, or null if they were not.</summary>
+    internal TargetScale? TargetScale { get; private init; }
+
     /// <summary>The features in their storage format.</summary>
     internal IFeatures Storage => _features;
 
@@ -129,7 +132,10 @@ public sealed class Dataset
     {
         var labels = _labels is null ? null : Pick(_labels, rows);
         return new(
-            _features.Subset(rows), Features, labels, _classes, _labels is null ? Pick(_targets.Value, rows) : null, Image, _asTargets);
+            _features.Subset(rows), Features, labels, _classes, _labels is null ? Pick(_targets.Value, rows) : null, Image, _asTargets)
+        {
+            TargetScale = TargetScale,
+        };
     }
 
     /// <summary>Returns the same samples with a larger number of classes. Not every class has to occur.</summary>
@@ -169,7 +175,10 @@ public sealed class Dataset
     /// <summary>Returns the same samples with their features replaced.</summary>
     /// <param name="values">Features in row-major order. The array is not copied.</param>
     internal Dataset WithFeatures(float[] values) =>
-        new(new FloatFeatures(values, Features), Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, _asTargets);
+        new(new FloatFeatures(values, Features), Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, _asTargets)
+        {
+            TargetScale = TargetScale,
+        };
 
     /// <summary>Returns the same labels with features of any width.</summary>
     internal Dataset ReplaceFeatures(IFeatures features, int width) =>
@@ -201,14 +210,19 @@ public sealed class Dataset
 
     /// <summary>Returns the same samples with normalised features. The hash covers the stored data, so it does not change.</summary>
     /// <exception cref="InputException">A normalised feature overflows float32.</exception>
-    internal Dataset Normalised(Normalisation by) =>
-        new(_features.Normalised(by), Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, _asTargets, _sha256);
+    internal Dataset Normalised(Normalisation by) => by.Targets is { } scale
+        ? new(_features.Normalised(by), Features, null, 0, Array.ConvertAll(_targets.Value, scale.Apply), Image, _asTargets, _sha256)
+        {
+            TargetScale = scale,
+        }
+        : new(_features.Normalised(by), Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, _asTargets, _sha256);
 
     /// <summary>Returns the same samples with augmentation enabled for training.</summary>
     internal Dataset AugmentedBy(Augmentation augmentation) =>
         new(_features, Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, _asTargets, _sha256)
         {
             Augmentation = augmentation,
+            TargetScale = TargetScale,
         };
 
     /// <summary>
@@ -251,55 +265,4 @@ public sealed class Dataset
         hash.AppendData(_labels is null ? MemoryMarshal.AsBytes(Targets) : MemoryMarshal.AsBytes(_labels.AsSpan()));
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
-}
-
-/// <summary>Features kept as float32.</summary>
-internal sealed class FloatFeatures(float[] values, int width) : IFeatures
-{
-    public int Count => values.Length / width;
-
-    public long Bytes => sizeof(float) * values.LongLength;
-
-    public void Gather(ReadOnlySpan<int> rows, Span<float> into)
-    {
-        foreach (var row in rows)
-        {
-            Row(row).CopyTo(into);
-            into = into[width..];
-        }
-    }
-
-    public void Gather(ReadOnlySpan<int> rows, Span<double> into)
-    {
-        foreach (var row in rows)
-        {
-            var source = Row(row);
-            for (var i = 0; i < source.Length; i++)
-                into[i] = source[i];
-            into = into[width..];
-        }
-    }
-
-    public IFeatures Subset(ReadOnlySpan<int> rows)
-    {
-        var subset = new float[(long)rows.Length * width];
-        Gather(rows, subset);
-        return new FloatFeatures(subset, width);
-    }
-
-    public IFeatures Normalised(Normalisation by)
-    {
-        var normalised = values.AsSpan().ToArray();
-        by.Apply(normalised, width);
-        return new FloatFeatures(normalised, width);
-    }
-
-    public void AddTo(IncrementalHash hash)
-    {
-        hash.AppendData("floats;"u8);
-        for (var row = 0; row < Count; row++)
-            hash.AppendData(MemoryMarshal.AsBytes(Row(row)));
-    }
-
-    private ReadOnlySpan<float> Row(int row) => values.AsSpan(row * width, width);
 }

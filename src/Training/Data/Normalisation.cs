@@ -16,13 +16,18 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         "Standardises features: subtracts the mean and divides by the standard deviation. "
         + "With true, both are computed from the training samples.")
     {
+        DefaultText = "true for tables, unless there are external clients or privacy, or model.init names a file",
         DefinesProblem = false,
         Validate = Validate,
         Nullable = true,
         IsLater = true,
         TakesTrue = true,
-        Section = new([Numbers("mean", "Mean of each channel, or of each column if the samples are not images."), Deviation]),
+        Section = new(
+            [Numbers("mean", "Mean of each channel, or of each column if the samples are not images."), Deviation, Target]),
     };
+
+    /// <summary>The section that <c>normalise: true</c> stands for.</summary>
+    public static OptionValues Computed { get; } = new(("mean", null), ("deviation", null), (TargetScale.Name, null));
 
     private static void Validate(Validation v)
     {
@@ -32,7 +37,24 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
             v.Reject(key, $"set both mean and deviation, as in {numbers}, or use normalise: true");
         if (!hasMean && !hasDeviation)
             TableOptions.CheckFitted(v, key, "true", numbers);
+        const string targetKey = $"{key}.{TargetScale.Name}";
+        var targets = v.Get<object>(targetKey);
+        if (targets is not null && v.Get<string>("model.loss") != "half_squared_error")
+            v.Reject(targetKey, "only a regression has targets; remove this key");
+        else if (targets is ValueList<double> and not [_, > 0])
+            v.Reject(targetKey, "give the mean and a positive deviation, as in [250000, 80000]");
+        else if (targets is string && hasMean)
+            TableOptions.CheckFitted(v, targetKey, TargetScale.Auto, "[250000, 80000]");
     }
+
+    private static Option Target => new(
+        TargetScale.Name, OptionKind.Numbers,
+        "Mean and standard deviation of the targets of a regression. With [0, 1], they stay as they are.")
+    {
+        Keyword = TargetScale.Auto,
+        IsLater = true,
+        DefaultText = "auto if mean and deviation are computed, and otherwise [0, 1]",
+    };
 
     private static Option Deviation =>
         Numbers("deviation", "Standard deviation of each channel or column.") with { Min = 0, MinExclusive = true };
@@ -47,7 +69,10 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
     public ValueList<double> Deviations => ListOf(deviation);
 
     /// <summary>The same numbers as a section of an experiment file.</summary>
-    public OptionValues Section => new(("mean", Means), ("deviation", Deviations));
+    public OptionValues Section => new(("mean", Means), ("deviation", Deviations), (TargetScale.Name, Targets?.ToList()));
+
+    /// <summary>How the targets of a regression are standardised, or null if they are not.</summary>
+    public TargetScale? Targets { get; private init; }
 
     private double[]? ExactMean { get; init; }
 
@@ -68,7 +93,11 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         }
 
         return means.Concat(deviations).All(x => float.IsFinite((float)x)) && deviations.All(x => (float)x > 0)
-            ? new([.. means.Select(x => (float)x)], [.. deviations.Select(x => (float)x)]) { ExactMean = isDouble ? [.. means] : null }
+            ? new([.. means.Select(x => (float)x)], [.. deviations.Select(x => (float)x)])
+            {
+                ExactMean = isDouble ? [.. means] : null,
+                Targets = TargetScale.Find(section),
+            }
             : throw new InputException("data.normalise: a number is too large or too small for float32.");
     }
 
@@ -107,6 +136,8 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
             ExactMean = data.Train.IsDouble ? means : null,
         };
     }
+
+    public Normalisation WithTargets(TargetScale? targets) => new(mean, deviation) { ExactMean = ExactMean, Targets = targets };
 
     /// <summary>x ← (x − μ) ÷ σ.</summary>
     /// <param name="values">Samples, row by row.</param>

@@ -34,7 +34,7 @@ internal sealed class RecentSource
         var read = new OptionValues(options.Where(option => !_dealing.Contains(option.Name)));
         string?[] paths = [file, .. read.Select(option => option.Value as string)];
         var stamps = string.Concat(paths.Select(StampOf));
-        var reading = (task.Origin.Reading, task.Normalises);
+        var reading = (task.Origin.Reading, task.Normalises, task.NormalisesColumns, task.Origin.IsStored);
         var needs = (task.NeedsImages, task.NeedsTwoClasses, task.NeedsClientTests);
         var key = new Key(source, read, column, file, task.Labels, needs, reading, stamps);
         lock (_lock)
@@ -65,6 +65,6 @@ internal sealed class RecentSource
         string? Partition,
         LabelUse Labels,
         (bool Images, bool TwoClasses, bool ClientTests) Needs,
-        (EarlierReading Reading, bool Normalises) Reading,
+        (EarlierReading Reading, bool Normalises, bool NormalisesColumns, bool IsStored) Reading,
         string Files);
 }

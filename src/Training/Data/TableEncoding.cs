@@ -50,7 +50,10 @@ internal sealed record TableEncoding(IReadOnlyList<EncodedColumn> Columns)
             var isFitted = column.IsCategorical ? column.DeclaredValues is null : reader.Rules.Missing is TableRules.Mean;
             if (!isFitted)
                 continue;
-            var values = Numbering.OfNames(column.Values.Where((_, code) => counts[i][code] > 0), asStored: true).Names;
+            var seen = column.Values.Zip(counts[i], KeyValuePair.Create).Where(value => value.Value > 0).ToDictionary();
+            var spellings = Spellings.Choose(seen, listed: [], reader.Rules.Text.Run);
+            RejectLetterPair(reader, column, spellings);
+            var values = Numbering.OfNames(seen.Keys.Select(spellings.Respell), asStored: true).Names;
             if (statistics[i].Count == 0)
                 unusable.Add($"column '{column.Name}' has no values in the training samples");
             else if (values.Count > FeatureColumn.MaxCategories)
@@ -89,10 +92,13 @@ internal sealed record TableEncoding(IReadOnlyList<EncodedColumn> Columns)
     /// <summary>For each code of a column, returns the position of its category, or -1 if the encoding lacks it.</summary>
     public int[] LocateCodes(TableReader reader, int column)
     {
-        var categories = Columns[column].Categories ?? [];
-        var positions = categories.Index().ToDictionary(value => TableCells.Canonicalise(value.Item), value => value.Index);
-        return [.. reader.Columns[column].Values.Select(value => positions.GetValueOrDefault(value, -1))];
+        var categories = new Spellings(ListCanonical(Columns[column].Categories), reader.Rules.Text.Run);
+        RejectLetterPair(reader, reader.Columns[column], categories);
+        return [.. reader.Columns[column].Values.Select(categories.Find)];
     }
+
+    /// <summary>Returns listed values in the form in which cells are compared with them.</summary>
+    public static string[] ListCanonical(IReadOnlyList<string>? values) => [.. values?.Select(one => TableCells.Canonicalise(one)) ?? []];
 
     /// <summary>Returns the notes on the categories that <c>auto</c> has found.</summary>
     public IEnumerable<string> DescribeFitted(TableReader reader)
@@ -129,6 +135,16 @@ internal sealed record TableEncoding(IReadOnlyList<EncodedColumn> Columns)
             yield return $"data.categories: in {codes.Sum(code => counts[i][code])} of {parsed.Count} {what}, column '{column.Name}' has "
                 + $"a value that is not among the model's categories, and is encoded as zeros: {values}.";
         }
+    }
+
+    private static void RejectLetterPair(TableReader reader, FeatureColumn column, Spellings categories)
+    {
+        if (categories.FindLetterPair(column.Values) is not var (text, value))
+            return;
+        var otherwise = reader.Rules.Use == TableUse.Simulation ? " If not, list both in data.categories." : "";
+        reader.Rules.Text.Run.Reject(
+            $"{reader.FirstPath}: in column '{column.Name}', '{text}' and '{value}' differ only in case. If they are one category, write "
+            + $"'{value}' for both.{otherwise}");
     }
 
     private static int[][] CountCodes(TableReader reader, Dataset parsed, int[] rows)

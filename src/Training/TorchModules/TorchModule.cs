@@ -36,6 +36,10 @@ public static class TorchModule
     }
 
     /// <summary>Loads all parameters and buffers of a module. Call <c>eval()</c> before you predict with it.</summary>
+    /// <remarks>
+    /// If the run has normalised its samples, the module's <c>call</c> does so too, and returns the predictions of a regression in their
+    /// original unit. <c>forward</c> does neither.
+    /// </remarks>
     /// <param name="module">The module, on any device.</param>
     /// <param name="path">A safetensors file, such as a run's <c>model.safetensors</c>.</param>
     /// <exception cref="InputException">
@@ -48,5 +52,7 @@ public static class TorchModule
         if (StateDict.FindMismatch(module, tensors) is { } mismatch)
             throw new InputException($"{path}: {mismatch}; create the module with the code and options that it was trained with.");
         StateDict.Load(module, tensors);
+        if (module is nn.Module<Tensor, Tensor> ofTensors)
+            ScaleHooks.Install(ofTensors, path);
     }
 }

@@ -19,7 +19,7 @@ public sealed class ColumnMatchingTests : TableWorkspace
     {
         Folder.Write("data.csv", "length,length,length.1,label\n1,2,3,0\n4,5,6,1\n");
 
-        var setup = Load($"{Whole}, {keys}");
+        var setup = LoadRaw($"{Whole}, {keys}");
 
         Assert.Equal(expected.Select(value => (float)value), ReadRows(setup.Data.Train)[0]);
         Assert.Equal(hasNote, string.Concat(setup.Notes).Contains("are read as 'length.2'"));
@@ -43,7 +43,7 @@ public sealed class ColumnMatchingTests : TableWorkspace
     {
         WriteSites();
 
-        var setup = Load("test_fraction: 0", Sites);
+        var setup = LoadRaw("test_fraction: 0", Sites);
 
         Assert.Equal([[1, 2], [3, 4]], ReadRows(setup.Data.Train));
         Folder.Write("train/south.csv", "a,c,label\n1,2,0\n");
@@ -60,7 +60,7 @@ public sealed class ColumnMatchingTests : TableWorkspace
         Folder.Write("test/south.csv", "b,a,label\n8,7,1\n?,0,0\n10,9,0\n");
         const string Keys = "test_path: test, missing: drop";
 
-        var setup = Load(Keys, Sites, Personalised);
+        var setup = LoadRaw(Keys, Sites, Personalised);
         var run = await Run(Keys, Sites, Personalised);
 
         Assert.Equal([[5, 6], [7, 8], [9, 10]], ReadRows(setup.Data.Test!));

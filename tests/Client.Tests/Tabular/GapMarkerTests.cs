@@ -15,7 +15,7 @@ public sealed class GapMarkerTests : TableWorkspace
     {
         Folder.Write("data.csv", text);
 
-        var train = Load($"{Whole}, missing: mean, missing_values: [{markers}]").Data.Train;
+        var train = LoadRaw($"{Whole}, missing: mean, missing_values: [{markers}]").Data.Train;
 
         Assert.Equal([[1], [3], [5], [3]], ReadRows(train));
         Assert.Equal([0, 1, 0, 1], train.Labels);
@@ -28,7 +28,7 @@ public sealed class GapMarkerTests : TableWorkspace
         await ParquetSerializer.SerializeAsync(rates.Select((rate, i) => new { rate, label = i % 2 }), Folder["data.csv"]);
         const string Keys = $"{Whole}, missing_values: [-999.9, inf]";
 
-        Assert.Equal([[1], [3], [5], [3]], ReadRows(Load($"{Keys}, missing: mean", "data.source=parquet").Data.Train));
+        Assert.Equal([[1], [3], [5], [3]], ReadRows(LoadRaw($"{Keys}, missing: mean", "data.source=parquet").Data.Train));
 
         await ParquetSerializer.SerializeAsync(rates[..3].Select((rate, i) => new { rate, label = i % 2 }), Folder["other.parquet"]);
         Assert.EndsWith("missing: mean", Reject(Keys, "data.source=parquet", $"data.path={Folder["other.parquet"]}"));
@@ -44,7 +44,7 @@ public sealed class GapMarkerTests : TableWorkspace
         var keys = Reject($"{given} {Whole}").Split("data section:\n")[1].Split('\n', StringSplitOptions.TrimEntries);
 
         Assert.Equal([@"missing_values: ['#N/A', '-', '-inf', Infinity, 'NULL', None, '\N', inf]", .. others], keys);
-        Assert.Equal([[1, 3], [2, 2], [2, 3], [3, 3], [2, 4]], ReadRows(Load($"{given} {Whole}, {string.Join(", ", keys)}").Data.Train));
+        Assert.Equal([[1, 3], [2, 2], [2, 3], [3, 3], [2, 4]], ReadRows(LoadRaw($"{given} {Whole}, {string.Join(", ", keys)}").Data.Train));
     }
 
     [Theory]
@@ -65,9 +65,9 @@ public sealed class GapMarkerTests : TableWorkspace
         Folder.Write("data.csv", "x,label\n0,1\n2,0\n4,2\n");
         const string Keys = $"{Whole}, missing: mean, missing_values: [0]";
 
-        Assert.Contains("keep it with data.relabel: { '0': '0' }", string.Concat(Load(Keys).Notes));
-        Assert.Equal(["dropped_class", "erased_column"], Load(Keys).Data.Findings.Where(finding => finding.Severity != Severities.Note).Select(finding => finding.Topic));
-        Assert.Equal([[3], [2], [4]], ReadRows(Load($"{Keys}, relabel: {{ '0': '0' }}").Data.Train));
+        Assert.Contains("keep it with data.relabel: { '0': '0' }", string.Concat(LoadRaw(Keys).Notes));
+        Assert.Equal(["dropped_class", "erased_column"], LoadRaw(Keys).Data.Findings.Where(finding => finding.Severity != Severities.Note).Select(finding => finding.Topic));
+        Assert.Equal([[3], [2], [4]], ReadRows(LoadRaw($"{Keys}, relabel: {{ '0': '0' }}").Data.Train));
     }
 
     [Fact]

@@ -5,9 +5,7 @@ public sealed class InspectionTests : TableWorkspace
     private static readonly Dictionary<string, Func<int, string>> _rows = new()
     {
         ["40 of 40 test samples (100 %) are also training samples"] = i => $"{Draw(i % 10)},{i % 2}",
-        ["counts the rows"] = i => $"{i * 37 % 200},{i % 2}",
-        ["has values of magnitude"] = i => $"{1000 * Draw(i)},{i % 2}",
-        ["set model.loss: half_squared_error"] = i => $"{Draw(i)},{i % 50 / 4.0}",
+        ["alone predicts the label"] = i => $"{i % 2},{i % 2}",
     };
 
     public static TheoryData<string> Findings => [.. _rows.Keys];

@@ -125,11 +125,11 @@ public sealed class MisleadingResultTests : TableWorkspace
     public async Task LargeTargets_AreNamed_OnlyIfTrainingFails(string first, string second, bool fails)
     {
         WriteTable("x,label", 100, i => $"{Draw(i)},{3e8 + (1e5 * Draw(i))}");
-        var file = WriteExperiment("clients: 2, normalise: true");
+        var file = WriteExperiment("clients: 2, normalise: { targets: [0, 1] }");
 
         var (_, output, error) = await Captured.RunAsync("run", file, "--set", Regression, "--set", first, "--set", second);
 
-        Assert.Equal(fails, (output + error).Contains("magnitude 3e+08, and data.normalise does not scale them"));
+        Assert.Equal(fails, (output + error).Contains("magnitude 3e+08, and are not standardised"));
     }
 
     [Fact]
@@ -139,9 +139,8 @@ public sealed class MisleadingResultTests : TableWorkspace
         var experiment = ExperimentFile.Load(WriteExperiment(""), [data]);
         var samples = Dataset.OfFloats([0, 255, 255, 0, 255, 0, 0, 255], 4, [0, 1], 2, new(1, 2, 2));
 
-        var finding = Assert.Single(DataStage.RunAtSite(experiment, samples, null, null).Data.Findings);
+        var error = Assert.Throws<InputException>(() => DataStage.RunAtSite(experiment, samples, null, null));
 
-        Assert.Contains("0 to 1", finding.Text);
-        Assert.DoesNotContain("normalise", finding.Text);
+        Assert.Contains("use the scale of the server's images, which is 0 to 1", error.Message);
     }
 }

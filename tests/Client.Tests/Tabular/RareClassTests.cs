@@ -9,7 +9,7 @@ public sealed class RareClassTests : TableWorkspace
     {
         Folder.Write("data.csv", "x,label\n1,0\n2,1\n");
 
-        var run = await Run("clients: 1, test_path: data.csv", "rounds=1", $"model={{ kind: linear, loss: {loss}, init: zeros, class_weights: [1, 5] }}");
+        var run = await Run("clients: 1, test_path: data.csv, normalise: false", "rounds=1", $"model={{ kind: linear, loss: {loss}, init: zeros, class_weights: [1, 5] }}");
 
         // At zero both probabilities are 1/2, so the last bias moves by 0.5·(5 − 1)/2 over 2 samples.
         var tensors = SafeTensorsReader.Read(Path.Combine(run, "model.safetensors"));

@@ -21,7 +21,7 @@ public sealed class TableKeyTests : TableWorkspace
     {
         Folder.Write("data.csv", text);
 
-        var train = Load($"{Whole}, {Prepared}, {keys}").Data.Train;
+        var train = LoadRaw($"{Whole}, {Prepared}, {keys}").Data.Train;
 
         Assert.Equal(_encoded, ReadRows(train));
         Assert.Equal([0, 1, 0, 1], train.Labels);
@@ -33,7 +33,7 @@ public sealed class TableKeyTests : TableWorkspace
         (double? Dose, string? Ward)[] rows = [(1, " b "), (null, "a"), (4, null), (7, "a")];
         await ParquetSerializer.SerializeAsync(rows.Select((row, i) => new { dose = row.Dose, ward = row.Ward, label = i % 2 }), Folder["data.csv"]);
 
-        Assert.Equal(_encoded, ReadRows(Load($"{Whole}, {Prepared}", "data.source=parquet").Data.Train));
+        Assert.Equal(_encoded, ReadRows(LoadRaw($"{Whole}, {Prepared}", "data.source=parquet").Data.Train));
         Assert.EndsWith("\n  categories: auto\n  missing: mean", Reject(Whole, "data.source=parquet"));
     }
 
@@ -53,9 +53,9 @@ public sealed class TableKeyTests : TableWorkspace
     [Fact]
     public void ValidationSamplesAndClientTests_AreNotFitted()
     {
-        WriteTable("dose,label", 100, i => $"{i * i},{i % 2}");
+        WriteTable("dose,label", 100, i => $"{i * i % 97},{i % 2}");
 
-        var setup = Load("clients: 1, missing: mean", "evaluation={ split: validation, personalised: true, client_test_fraction: 0.3 }");
+        var setup = LoadRaw("clients: 1, missing: mean", "evaluation={ split: validation, personalised: true, client_test_fraction: 0.3 }");
 
         var mean = ReadRows(setup.Data.Train.Subset(setup.Data.Partition.Samples(0).Span)).Average(row => (double)row[0]);
         Assert.Equal(mean, Parse(setup.File.Text.Split("missing: { dose: ")[1].Split(' ')[0]), 1e-9);
@@ -94,7 +94,7 @@ public sealed class TableKeyTests : TableWorkspace
     [InlineData("dose,label\n1,0\nhigh,1\n", Prepared, "line 3, column 'dose': 'high' is not a finite number, but other cells")]
     [InlineData("dose,label\n\"1,234.5\",0\n\"2,234.5\",1\n", Prepared, "remove the thousands separators")]
     [InlineData("dose,label\n5 %,0\n7 %,1\n", Prepared, "'5 %' is not a finite number")]
-    [InlineData("a,dose,label\n1,,0\n2,,1\n", Prepared, "column 'dose' has no values in the training samples")]
+    [InlineData("a,dose,label\n1,,0\n2,,1\n", Prepared, "column 'dose' has no values")]
     [InlineData("ward,label\na,ill\nb,?\n", "categories: auto", "missing: drop")]
     [InlineData("0.5,0.25,11\n0.1,0.3,7\n", "label: '11'", "the header is missing")]
     [InlineData("0.5,0.25,yes\n0.1,0.3,no\n0.2,0.1,yes\n", "label: yes", "the header is missing")]
@@ -144,8 +144,8 @@ public sealed class TableKeyTests : TableWorkspace
         Folder.Write("parts.json", "[[0, 1, 4], [2, 3]]");
         const string Keys = "missing: drop, test_path: test.csv";
 
-        var notes = Load($"{Keys}, partition: {{ kind: column }}").Notes;
-        var data = Load($"{Keys}, ignore_columns: [client], partition: {{ kind: file, path: parts.json }}").Data;
+        var notes = LoadRaw($"{Keys}, partition: {{ kind: column }}").Notes;
+        var data = LoadRaw($"{Keys}, ignore_columns: [client], partition: {{ kind: file, path: parts.json }}").Data;
 
         Assert.Contains("data.missing: rows with missing values are dropped: north lost 1 of 2, south lost 1 of 3, the test set lost 1 of 2.", notes);
         Assert.Equal([[1], [4]], ReadRows(data.Train.Subset(data.Partition.Samples(0).Span)));
@@ -193,7 +193,7 @@ public sealed class TableKeyTests : TableWorkspace
         var init = $"model.init={{ run: '{await Run($"{Whole}, {Prepared}")}' }}";
         Folder.Write("data.csv", "dose,ward,label\n1,b,0\n2,c,1\n");
 
-        Assert.Equal([[1, 0, 1, 0], [2, 0, 0, 0]], ReadRows(Load($"{Whole}, {Prepared}", init).Data.Train));
+        Assert.Equal([[1, 0, 1, 0], [2, 0, 0, 0]], ReadRows(LoadRaw($"{Whole}, {Prepared}", init).Data.Train));
         Assert.Contains("set data.categories: { ward: [a, b] }", Reject($"{Whole}, categories: {{ ward: [b, a] }}", init));
     }
 }

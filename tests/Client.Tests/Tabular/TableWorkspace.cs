@@ -51,6 +51,9 @@ public abstract class TableWorkspace : IDisposable
 
     private protected RunSetup Load(string data, params string[] sets) => ExperimentSetup.Load(ExperimentFile.Load(WriteExperiment(data), sets));
 
+    /// <summary>Loads a table whose cells a test compares as they were read.</summary>
+    private protected RunSetup LoadRaw(string data, params string[] sets) => Load(data, ["data.normalise=false", .. sets]);
+
     protected string Reject(string data, params string[] sets) => Assert.Single(Assert.Throws<InputException>(() => Load(data, sets)).Faults);
 
     protected async Task<string> Run(string data, params string[] sets) =>

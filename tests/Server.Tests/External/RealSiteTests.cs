@@ -107,13 +107,14 @@ public sealed class RealSiteTests(SiteFixture sites) : IClassFixture<SiteFixture
     public async Task WithoutListedColumns_ASiteWithAnotherOrder_IsRejected()
     {
         var id = await sites.Submit(WriteExperiment($"{Shape}, {Normalise}, external_clients: 2"));
-        var first = Join(sites.CreateRequest(id, 0));
+        var first = Join(sites.CreateRequest(id, 0) with { TestDataFile = null });
         await sites.WaitForConnection(id, 0);
 
-        var rejected = await Join(sites.CreateRequest(id, 1));
+        var second = sites.CreateRequest(id, 1) with { TestDataFile = null };
+        var rejected = await Join(second);
 
         Assert.Contains("Client 0 joined with the same columns in another order", rejected.Message);
-        Assert.Equal(await Join(sites.CreateRequest(id, 1) with { DataFile = sites["simulated/1.csv"] }), await first);
+        Assert.Equal(await Join(second with { DataFile = sites["simulated/1.csv"] }), await first);
     }
 
     [Fact(Timeout = 120_000)]

@@ -24,7 +24,7 @@ public sealed class LowCommunicationTests : IDisposable
     [InlineData(4, 60)]
     public void AnExchange_TravelsWhileClientsWorkOn(int delay, int milliseconds)
     {
-        var rows = Enumerable.Range(0, 64).Select(row => $"{string.Join(',', Enumerable.Range(row, 99))},{row % 10}\n");
+        var rows = Enumerable.Range(0, 64).Select(row => $"{string.Join(',', Enumerable.Range(row, 99).Select(i => i % 7))},{row % 10}\n");
         var data = _folder.Write("data.csv", $"{string.Concat(Enumerable.Range(0, 99).Select(i => $"x{i},"))}label\n{string.Concat(rows)}");
         var experiment = Digits.Of(
             "diloco", Devices, Links, Ring, "rounds=3", "local.steps=5", $"algorithm.delay={delay}",
@@ -116,7 +116,8 @@ public sealed class LowCommunicationTests : IDisposable
     {
         var data = _folder.Write("data.csv", "x,y\n1,1\n1,-2\n1,7\n1,4\n1,0\n1,8\n");
         var means = Models(Digits.Of(
-            "noloco", $"data={{ source: csv, path: {data}, label: y, clients: 6, test_fraction: 0 }}", $"topology.order={order}",
+            "noloco", $"data={{ source: csv, path: {data}, label: y, clients: 6, test_fraction: 0, normalise: false }}",
+            $"topology.order={order}",
             "model={ kind: linear, bias: false, loss: half_squared_error, init: zeros }", "local={ steps: 1, batch_size: full, learning_rate: 0.5 }"));
         var (x, m) = (0.0, 0.0);
         foreach (var mean in means)

@@ -15,7 +15,7 @@ internal static class EffectiveWeights
     private static readonly string[] _problem =
     [
         $"rounds={MaxRounds}", $"data={{ source: csv, path: {File}, test_fraction: 0, partition: {{ kind: column, column: client }} }}",
-        "model={ kind: linear, bias: false, init: zeros, loss: half_squared_error }",
+        "data.normalise=false", "model={ kind: linear, bias: false, init: zeros, loss: half_squared_error }",
         "local={ steps: 1, batch_size: full, learning_rate: 0.03 }",
     ];
 

@@ -158,10 +158,10 @@ public sealed class DirectedGraphTests : IDisposable
     [InlineData("fedavg", "edges", Ring, true, "topology.directed: walk needs edges that go both ways")]
     [InlineData("ad_psgd", "edges", Ring, true, "topology.directed: ad_psgd needs edges that go both ways")]
     [InlineData("sgp", "edges", "0,1\n1,2\n2,3\n3,4\n4,5\n", true, "there is no path from node 1 to node 0")]
-    [InlineData("sgp", "sequence", "0,0,1\n1,1,2\n", false, "the union of the 2 graphs is not connected: there is no path from node 0 to node 3")]
+    [InlineData("sgp", "sequence", "0,0,1\n1,1,2\n0,3,4\n1,4,5\n", false, "the union of the 2 graphs is not connected: there is no path from node 0 to node 3")]
     [InlineData("sgp", "sequence", Ring, false, "graph.csv:1: an edge must be a graph number and two node IDs")]
     [InlineData("sgp", "sequence", "0,0,1\n0,1,6\n", false, "graph.csv:2: there is no node 6")]
-    [InlineData("sgp", "sequence", "2000000000,0,1\n", false, "graph.csv:1: the graph number is 2000000000")]
+    [InlineData("sgp", "sequence", "2000000000,0,1\n0,2,3\n0,4,5\n", false, "graph.csv:1: the graph number is 2000000000")]
     public void AGraphThatDoesNotFit_IsRejected(string algorithm, string kind, string edges, bool isDirected, string fault)
     {
         string[] sets = [Graph(kind, edges, isDirected), algorithm == "fedavg" ? "participation={ kind: walk }" : "seed=7"];

@@ -10,7 +10,7 @@ public sealed class NaturalPartitionTests : IDisposable
     [Theory]
     [InlineData("ann bob ann", new[] { 0, 2 }, new[] { 1 })]
     [InlineData("10 9 10", new[] { 1 }, new[] { 0, 2 })]
-    [InlineData("b10 b9 b10", new[] { 0, 2 }, new[] { 1 })]
+    [InlineData("b10 b9 b10", new[] { 1 }, new[] { 0, 2 })]
     [InlineData("\u00E9t\u00E9 hiver e\u0301te\u0301", new[] { 1 }, new[] { 0, 2 })]
     public void RowsWithTheSameCell_BelongToOneClient(string clients, int[] first, int[] second)
     {
@@ -71,6 +71,6 @@ public sealed class NaturalPartitionTests : IDisposable
     private FederatedData Load(string clients, params (string Name, object? Value)[] options)
     {
         var path = _folder.Write("a.csv", "a,client,label\n" + string.Concat(clients.Split(' ').Select((client, i) => $"{i},{client},{i % 2}\n")));
-        return Task.Load(CsvSource.Kind, [("path", path), .. options.Length > 0 ? options : [("test_fraction", 0.0)]]);
+        return Task.Load(CsvSource.Kind, [("path", path), ("columns", new ValueList<string>(["a"])), .. options.Length > 0 ? options : [("test_fraction", 0.0)]]);
     }
 }

@@ -57,7 +57,8 @@ internal static class HeldOutSamples
         if (share > 0)
         {
             var (training, tests) = data.Partition.Split(share, new(experiment.Seed));
-            data = data with { Partition = training, ClientTests = new(data.Train, tests) };
+            (data, tests) = SeparateCopies(experiment, data, training, tests, Purpose.TestSplit);
+            data = data with { ClientTests = new(data.Train, tests) };
         }
 
         if (experiment.Evaluation.Personalised && data.ClientTests is null)
@@ -77,7 +78,9 @@ internal static class HeldOutSamples
         if (!experiment.Evaluation.Personalised)
         {
             var (training, left) = data.Partition.Without(data.Train.Count, share, new(experiment.Seed));
-            return WithTest(data with { Partition = training }, left);
+            var separate = FindSeparateRows(experiment, ref data, training, left, Purpose.Validation);
+            var kept = separate is null ? training : data.Partition.Divide(separate.ToHashSet()).Training;
+            return WithTest(data with { Partition = kept }, separate ?? left);
         }
 
         if (data.Partition.IsShared)
@@ -87,7 +90,39 @@ internal static class HeldOutSamples
         }
 
         var (own, tests) = data.Partition.Split(share, new(experiment.Seed), Purpose.Validation);
-        return WithTest(data with { Partition = own, ClientTests = new(data.Train, tests) }, tests.AllSamples());
+        (data, tests) = SeparateCopies(experiment, data, own, tests, Purpose.Validation);
+        return WithTest(data with { ClientTests = new(data.Train, tests) }, tests.AllSamples());
+    }
+
+    // Returns the data with the samples that clients still train on, and those that they hold out.
+    private static (FederatedData Data, ClientPartition Tests) SeparateCopies(
+        Experiment experiment, FederatedData data, ClientPartition training, ClientPartition tests, Purpose purpose)
+    {
+        if (MayHaveCopies(experiment, data) && FindSeparateRows(experiment, ref data, training, tests.AllSamples(), purpose) is { } rows)
+            (training, tests) = data.Partition.Divide(rows.ToHashSet());
+        return (data with { Partition = training }, tests);
+    }
+
+    // Groups change the samples from some round on, but the held-out ones must stay the same.
+    private static bool MayHaveCopies(Experiment experiment, FederatedData data) =>
+        PartitionedDataLoader.ReadsUserFiles(experiment) && !data.Partition.IsShared && experiment.Data.Groups is null;
+
+    private static int[]? FindSeparateRows(
+        Experiment experiment, ref FederatedData data, ClientPartition training, int[] heldOut, Purpose purpose)
+    {
+        if (!MayHaveCopies(experiment, data))
+            return null;
+        var owners = new int[data.Train.Count];
+        for (var client = 0; client < data.Partition.Clients; client++)
+        {
+            foreach (var sample in data.Partition.Samples(client).Span)
+                owners[sample] = client;
+        }
+
+        var rows = CopiedRows.Separate(data.Train, training.AllSamples(), heldOut, owners, new RandomKey(experiment.Seed).Stream(purpose));
+        if (rows is not null)
+            data = data with { Sensitivities = data.Sensitivities | EarlierReading.WithCopies };
+        return experiment.Origin.Reads(EarlierReading.WithCopies) ? null : rows;
     }
 
     private static FederatedData WithTest(FederatedData data, int[] samples) => samples.Length > 0

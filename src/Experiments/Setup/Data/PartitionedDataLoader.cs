@@ -16,6 +16,10 @@ internal static class PartitionedDataLoader
         return data;
     }
 
+    /// <summary>Whether the samples come from files. Public and generated datasets are known to be sound.</summary>
+    public static bool ReadsUserFiles(Experiment experiment) =>
+        experiment.Data.Source is "csv" or "parquet" or "npz" or "federated-npz" or "libsvm" or "images" or "leaf";
+
     /// <summary>Returns the SHA-256 of the training and test samples, in lower-case hexadecimal.</summary>
     public static string ComputeHash(FederatedData data) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(
@@ -30,6 +34,13 @@ internal static class PartitionedDataLoader
             return stored;
         var data = Load(experiment, experiment.Origin);
         var hash = wanted is null ? null : ComputeHash(data);
+
+        if (isStored && hash != wanted && data.HasSingleQuotes)
+        {
+            throw new InputException(
+                "data: a cell of the table has a single quote (\"), and the version that started this run lost the rows behind it. "
+                + "The run must be repeated as a new one, which reads all rows.");
+        }
 
         // A new experiment may quote the hash that an earlier version gave for the same files.
         return hash == wanted || (!isStored && StoredReading.Exists(experiment))
@@ -49,6 +60,8 @@ internal static class PartitionedDataLoader
             PartitionOptions = partition?.Options ?? OptionValues.None,
             Validates = experiment.Evaluation.Split == EvaluationSection.Validation,
             Normalises = section.Normalise is not null,
+            NormalisesColumns = ScaleDefaults.NormalisesColumns(experiment),
+            MayHaveCopies = ReadsUserFiles(experiment),
             NeedsTwoClasses = experiment.Model.Loss == "logistic" && !catalogue.Models.Named(experiment.Model.Kind).HasOwnLoss,
             NeedsClientTests = experiment.Evaluation is { Personalised: true, ClientTestFraction: 0 },
             SelectTrainingRows = data => HeldOutSamples.Split(experiment, data).TrainingRows(),

@@ -20,7 +20,9 @@ internal static class SamplePreparation
     /// <summary>Returns the section <c>data.normalise</c> that prepares other samples in the same way, or null.</summary>
     /// <remarks>A server without samples has rounded the given means to float32, which may be too coarse for those of its sites.</remarks>
     public static OptionValues? FindStatistics(Experiment experiment, FederatedData data) =>
-        data is { Train.Count: 0, DoubleColumns.Count: > 0 } ? SpreadValues(experiment.Data.Normalise!, data) : data.Normalisation?.Section;
+        data is { Train.Count: 0, DoubleColumns.Count: > 0 }
+            ? SpreadValues(experiment.Data.Normalise!, data).With(TargetScale.Name, data.Normalisation!.Targets?.ToList())
+            : data.Normalisation?.Section;
 
     /// <summary>Refuses a model that looks features up, where they are normalised.</summary>
     /// <exception cref="InputException">It is one.</exception>
@@ -34,8 +36,11 @@ internal static class SamplePreparation
         var by = isGiven
             ? Normalisation.Given(SpreadValues(numbers, data), input, data.Train.IsDouble)
             : Normalisation.Fit(data);
+        by = by.WithTargets(numbers[TargetScale.Name] is string
+            ? TargetScale.From(TargetScale.Measure(data.Train, data.TrainingRows()))
+            : TargetScale.Find(numbers));
         List<string> notes = [];
-        if (!isGiven && by.Count <= Shown)
+        if (!isGiven && by.Count <= Shown && !data.IsTable)
             notes.Add($"data.normalise: {by}");
         if (data.Train.Count > 0 && by.FindBlurred() is >= 0 and var feature)
         {
@@ -57,14 +62,14 @@ internal static class SamplePreparation
         var numeric = encoding.Columns.Count(column => column.Categories is null);
         if (means.Count != numeric || deviations.Count != numeric)
             throw new InputException($"data.normalise: give a mean and a deviation for each of the {numeric} numeric columns, in order.");
-        return new(
-            ("mean", new ValueList<double>(encoding.Spread(means, 0))),
-            ("deviation", new ValueList<double>(encoding.Spread(deviations, 1))));
+        return numbers
+            .With("mean", new ValueList<double>(encoding.Spread(means, 0)))
+            .With("deviation", new ValueList<double>(encoding.Spread(deviations, 1)));
     }
 
     private static void RequireMeasurements(bool areCharacters)
     {
         if (areCharacters)
-            throw new InputException("data.normalise: the features are character indices, which cannot be normalised; remove this key.");
+            throw new InputException("data.normalise: the features are character indices, which cannot be normalised; set it to false.");
     }
 }

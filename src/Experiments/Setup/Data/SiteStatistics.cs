@@ -1,7 +1,7 @@
 namespace Starling.Experiments.Setup.Data;
 
 /// <summary>Statistics of training samples: those of one site, or merged ones.</summary>
-/// <param name="Columns">One for each numeric column or channel, with a count of 0 if it is withheld. Empty if none is needed.</param>
+/// <param name="Columns">One for each needed column or channel, and then the targets, with a count of 0 if it is withheld.</param>
 /// <param name="ClassCounts">The number of samples of each class. Empty if they are withheld or not needed.</param>
 internal sealed record SampleStatistics(ColumnStatistics[] Columns, long[] ClassCounts);
 
@@ -21,6 +21,8 @@ internal sealed class SiteStatistics
     private const int MaxColumns = 5000;
     private const double MaxValue = 1e37;
 
+    private const int TargetColumn = -1;
+
     private readonly Experiment _experiment;
     private readonly InputShape _input;
 
@@ -32,18 +34,27 @@ internal sealed class SiteStatistics
 
     public bool NeedsMeans => NeedsDeviations || FillsGaps;
 
-    public bool NeedsDeviations => _experiment.Data.Normalise is { } section && section["mean"] is null;
+    public bool NeedsDeviations => ScalesFeatures || ScalesTargets;
 
     public bool NeedsClassCounts => ClassWeights.Find(_experiment) is string;
 
     /// <summary>The keys that lack their values, for messages.</summary>
     public string Keys => string.Join(" and ", ListColumnKeys().Concat(NeedsClassCounts ? [FittedKeys.Weights] : []));
 
+    private bool ScalesFeatures => _experiment.Data.Normalise is { } section && section["mean"] is null;
+
+    private bool ScalesTargets => _experiment.Data.Normalise?[TargetScale.Name] is string;
+
     private bool FillsGaps => _experiment.Data.Options["missing"] is TableRules.Mean;
 
     private int Width => _input.Image?.Channels ?? _input.Features;
 
-    private (int Index, string Name)[] Columns => field ??= NeedsMeans ? [.. ListNumericColumns()] : [];
+    // The targets come last.
+    private (int Index, string Name)[] Columns => field ??=
+    [
+        .. ScalesFeatures || FillsGaps ? ListNumericColumns() : [],
+        .. ScalesTargets ? [(TargetColumn, TableRules.From(_experiment.Data.Options).Label)] : Array.Empty<(int, string)>(),
+    ];
 
     /// <summary>Returns null if the experiment needs no statistics from sites.</summary>
     /// <exception cref="InputException">It needs too many.</exception>
@@ -65,10 +76,12 @@ internal sealed class SiteStatistics
         if (parsed.Count < MinValues)
             return new(columns, []);
 
-        var all = NeedsMeans ? ColumnStatistics.Compute(parsed, [.. Enumerable.Range(0, parsed.Count)], _input.Image?.Channels) : [];
+        int[] rows = [.. Enumerable.Range(0, parsed.Count)];
+        var all = NeedsMeans ? ColumnStatistics.Compute(parsed, rows, _input.Image?.Channels) : [];
         for (var i = 0; i < columns.Length; i++)
         {
-            if (all[Columns[i].Index] is { Count: >= MinValues } column)
+            var column = Columns[i].Index == TargetColumn ? TargetScale.Measure(parsed, rows) : all[Columns[i].Index];
+            if (column.Count >= MinValues)
                 columns[i] = NeedsDeviations ? column : column with { SquaredDeviations = 0 };
         }
 
@@ -131,13 +144,20 @@ internal sealed class SiteStatistics
     public Experiment Apply(SampleStatistics merged)
     {
         var experiment = _experiment;
-        var means = new ValueList<double>(merged.Columns.Select(column => column.Mean));
-        var deviations = new ValueList<double>(merged.Columns.Select(column => (double)column.ComputeDeviation()));
+        var features = ScalesTargets ? merged.Columns[..^1] : merged.Columns;
+        var means = new ValueList<double>(features.Select(column => column.Mean));
+        var deviations = new ValueList<double>(features.Select(column => (double)column.ComputeDeviation()));
         var fills = Columns.Zip(means, (column, mean) => (column.Name, (object?)mean));
         if (FillsGaps)
             experiment = FittedKeys.Set(experiment, FittedKeys.Missing, new OptionValues([.. fills]));
-        if (NeedsDeviations)
-            experiment = FittedKeys.Set(experiment, FittedKeys.Normalise, new OptionValues(("mean", means), ("deviation", deviations)));
+        if (ScalesFeatures)
+        {
+            var section = experiment.Data.Normalise!.With("mean", means).With("deviation", deviations);
+            experiment = FittedKeys.Set(experiment, FittedKeys.Normalise, section);
+        }
+
+        if (ScalesTargets)
+            experiment = FittedKeys.Set(experiment, ScaleDefaults.Targets, TargetScale.From(merged.Columns[^1]).ToList());
         return NeedsClassCounts ? FittedKeys.Set(experiment, FittedKeys.Weights, ClassWeights.Balance(merged.ClassCounts)) : experiment;
     }
 

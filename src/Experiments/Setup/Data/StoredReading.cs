@@ -3,6 +3,9 @@ namespace Starling.Experiments.Setup.Data;
 /// <summary>Finds out how the version that started a run has read its files.</summary>
 internal static class StoredReading
 {
+    private const EarlierReading BeforeTables =
+        EarlierReading.TextOrder | EarlierReading.CaseSensitive | EarlierReading.WithSplitFiles | EarlierReading.WithCopies;
+
     private static readonly RunFinding _otherReading = new(
         Severities.Misleading,
         Topics.EarlierVersion,
@@ -13,6 +16,8 @@ internal static class StoredReading
     [
         EarlierReading.None, EarlierReading.Rounded, EarlierReading.Rounded | EarlierReading.AsStored,
     ];
+
+    private static readonly EarlierReading[] _ofVersions = [EarlierReading.None, BeforeTables, BeforeTables | EarlierReading.WithTestFiles];
 
     /// <summary>Returns the data in the reading that has the experiment's hash, or null if none has.</summary>
     /// <param name="kept">What the run is known to read in an earlier way.</param>
@@ -33,8 +38,7 @@ internal static class StoredReading
     }
 
     /// <summary>Whether any version has given the experiment's hash to its files.</summary>
-    public static bool Exists(Experiment experiment) =>
-        (Find(experiment, EarlierReading.None) ?? Find(experiment, EarlierReading.WithTestFiles)) is not null;
+    public static bool Exists(Experiment experiment) => _ofVersions.Any(reading => Find(experiment, reading) is not null);
 
     private static FederatedData? TryRead(Experiment experiment, EarlierReading reading)
     {

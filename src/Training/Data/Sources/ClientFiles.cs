@@ -22,30 +22,46 @@ internal static class ClientFiles
         if (!InputFolder.IsAt(path))
             return [(path, null, InputFile.Read(path, file => read(path, file)))];
         using var folder = InputFolder.Open(path, asStored);
-        var names = heldOut?.SelectTraining(folder, folder.Files) ?? folder.Files;
+        var names = heldOut?.SelectTraining(folder) ?? folder.Files;
         return names.Count > 0
-            ? [.. names.Select(name => (folder.Where(name), name, Read(folder, name)))]
-            : throw new InputException($"{path}: the directory is empty; it must contain one file per client.");
+            ? [.. names.Select(name => (folder.Where(name), name, ReadFile(folder, name, read)))]
+            : throw new InputException($"{path}: the directory has no training files; it must contain one file per client.");
+    }
 
-        // Of an archive, a reader cannot see the beginning twice.
-        T Read(InputFolder folder, string name) =>
-            InputFile.Guard(folder.Where(name), () => read(folder.Where(name), new MemoryStream(folder.ReadBytes(name))));
+    /// <summary>After <see cref="Read"/>, reads the files of the folder whose names make them the test set. There may be none.</summary>
+    /// <exception cref="InputException">A file cannot be read.</exception>
+    public static IReadOnlyList<(string Path, string? Client, T Content)> ReadTests<T>(
+        string path, Func<string, Stream, T> read, HeldOutFiles? heldOut)
+    {
+        if (heldOut?.Tests is not [_, ..] tests)
+            return [];
+        using var folder = InputFolder.Open(path);
+        return [.. tests.Select(test => (folder.Where(test.Name), test.Client, ReadFile(folder, test.Name, read)))];
     }
 
     /// <summary>The samples of all files together.</summary>
     /// <param name="rules">How they are read.</param>
     /// <param name="files">The samples of each; at least one.</param>
-    /// <param name="test">Test samples of nobody, where no file has test samples.</param>
-    /// <exception cref="InputException">Samples of two files do not belong together.</exception>
-    public static SourceData Load(FileRules rules, IReadOnlyList<ClientSamples> files, StoredSamples? test = null)
+    /// <param name="testFiles">The samples of each test file. They are used where no file has test samples of its own.</param>
+    /// <exception cref="InputException">Samples of two files do not belong together, or a file pools others.</exception>
+    public static SourceData Load(FileRules rules, IReadOnlyList<ClientSamples> files, IReadOnlyList<ClientSamples>? testFiles = null)
     {
-        ClientSamples[] tests = [.. files.Where(file => file.Test is not null).Select(file => file with { Train = file.Test! })];
-        var source = Labelling.Load(rules, Join(rules.Path, files), tests.Length == 0 ? test : Join(rules.Path, tests));
-        source = source with { HeldOut = rules.HeldOut };
-        return files[0].Client is null
-            ? source
-            : source.OwnedBy(ClientsOf(files), $"{rules.Path}, files", tests.Length == 0 ? null : ClientsOf(tests));
+        ClientSamples[] own = [.. files.Where(file => file.Test is not null).Select(file => file with { Train = file.Test! })];
+        var tests = own.Length > 0 ? own : testFiles ?? [];
+        var test = tests.Count == 0 ? null : Join(own.Length > 0 ? rules.Path : "data.test_path", tests);
+        var source = Labelling.Load(rules, Join(rules.Path, files), test) with { HeldOut = rules.HeldOut };
+        if (PooledFile.Describe(files) is { } pooled)
+            rules.Run.Reject($"{rules.Path}: {pooled}");
+        if (files[0].Client is null)
+            return source;
+        source = source.OwnedBy(ClientsOf(files), $"{rules.Path}, files", rules.Run, own.Length == 0 ? null : ClientsOf(own));
+        var areNamed = own.Length == 0 && tests is [{ Client: not null }, ..];
+        return areNamed ? TestTables.AssignClients(source, tests, rules.NeedsClientTests) : source;
     }
+
+    // Of an archive, a reader cannot see the beginning twice.
+    private static T ReadFile<T>(InputFolder folder, string name, Func<string, Stream, T> read) =>
+        InputFile.Guard(folder.Where(name), () => read(folder.Where(name), new MemoryStream(folder.ReadBytes(name))));
 
     private static string[] ClientsOf(IReadOnlyList<ClientSamples> files) =>
         [.. files.SelectMany(file => Enumerable.Repeat(file.Client!, file.Train.Labels.Count))];

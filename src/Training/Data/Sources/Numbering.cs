@@ -32,15 +32,14 @@ internal sealed class Numbering
     /// <summary>Numbers the different names among these: by value where all are numbers.</summary>
     /// <param name="names">The names.</param>
     /// <param name="asStored">Whether names that look the same are several, as they once were.</param>
-    public static Numbering OfNames(IEnumerable<string> names, bool asStored)
+    /// <param name="inNumericOrder">Whether other names are sorted by the numbers in them.</param>
+    public static Numbering OfNames(IEnumerable<string> names, bool asStored, bool inNumericOrder = false)
     {
         var spellings = SpellingsOf(names, asStored);
-        string[] distinct = [.. spellings.Values.Distinct(StringComparer.Ordinal)];
-        var values = Array.ConvertAll(distinct, Value);
-        return new(spellings, values.Contains(null)
-            ? distinct.Order(StringComparer.Ordinal)
-            : distinct.Zip(values).OrderBy(pair => pair.Second).ThenBy(pair => pair.First, StringComparer.Ordinal)
-                .Select(pair => pair.First), asStored);
+        string[] distinct = [.. spellings.Values.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+        if (distinct.All(name => Value(name) is not null))
+            return new(spellings, distinct.OrderBy(Value), asStored);
+        return new(spellings, inNumericOrder ? Files.Inputs.Names.InNumericOrder(distinct) : distinct, asStored);
     }
 
     /// <summary>Numbers the different texts among these by their characters; see <see cref="OfNames"/>.</summary>

@@ -41,7 +41,7 @@ internal sealed class SiteReader(SiteInputs inputs, string? label, Action<string
     {
         Checking = SiteCheck.File;
         KeepsDigits = IsForStatistics ? image is null : inputs.DoubleColumns.Count > 0;
-        var heldOut = new HeldOutFiles(testPath, excludes: true);
+        var heldOut = new HeldOutFiles(testPath, RunOrigin.New);
         var files = ClientFiles.Read(path, (name, file) => ReadFile(name, file, rules, image), heldOut: heldOut);
         foreach (var note in heldOut.ListNotes("--test-data"))
             report($"note: {note}");
@@ -97,7 +97,7 @@ internal sealed class SiteReader(SiteInputs inputs, string? label, Action<string
     {
         string[] labels = label is null ? [.. new[] { inputs.LabelColumn, TableRules.DefaultLabel }.Where(name => name != "")] : [label];
         rules = rules.HasHeader ? MatchHeader(path, file.ReadHeader(labels), labels, rules) : rules with { Label = labels[0] };
-        var (table, reader) = file.Read(rules);
+        var (table, reader) = file.Read(rules with { AreColumnsListed = rules.AreColumnsListed || inputs.Columns.Count > 0 });
         Columns = table.Columns;
         if (rules.HasHeader && inputs.Columns.Count == 0)
             OwnColumns ??= reader.WrittenNames ?? table.Columns;
@@ -113,6 +113,16 @@ internal sealed class SiteReader(SiteInputs inputs, string? label, Action<string
     {
         Encoding = TableEncoding.Declare(reader.Columns);
         var parsed = samples.WithAllDigits().WithTargets();
+        foreach (var (i, column) in reader.Columns.Index())
+        {
+            if (column.Values.Count > 0 && Encoding.LocateCodes(reader, i).All(position => position < 0))
+            {
+                throw RejectColumns(
+                    $"{path}: column '{column.Name}' has {Names.List(column.Values, "values")}, but none of the experiment's "
+                    + $"categories; use {Names.List(column.DeclaredValues ?? [], "values")}, or have data.categories list yours.");
+            }
+        }
+
         foreach (var note in Encoding.DescribeUnknown(reader, parsed, $"rows of {path}"))
             report($"note: {note}");
         return IsForStatistics ? samples : new(Encoding.Encode(reader, parsed).Storage, Encoding.Width, null, samples.Labels);
@@ -171,10 +181,10 @@ internal sealed class SiteReader(SiteInputs inputs, string? label, Action<string
                 + "or have them listed in the experiment's data.class_names.");
         }
 
-        var numbers = inputs.ClassNames.Index().ToLookup(name => Names.Composed(name.Item), name => (double)name.Index);
+        var known = new Spellings(inputs.ClassNames.Select(Names.Composed), RunOrigin.New);
         var texts = Array.ConvertAll(labels.ToTexts(), Names.Composed);
-        if (Array.Find(texts, text => !numbers.Contains(text)) is not { } unknown)
-            return samples with { Labels = new(labels.Where, Array.ConvertAll(texts, text => numbers[text].First())) { IsInteger = true } };
+        if (Array.Find(texts, text => known.Find(text) < 0) is not { } unknown)
+            return samples with { Labels = new(labels.Where, [.. texts.Select(known.Find)]) { IsInteger = true } };
 
         var classes = Names.List(inputs.ClassNames, "classes");
         if (!labels.AreClasses || labels.Largest >= inputs.ClassNames.Count)

@@ -273,6 +273,17 @@ public sealed class PrivateSiteTests : IAsyncLifetime
         return new(stream, await Serve(stream, new byte[4]), end);
     }
 
+    [Fact(Timeout = 120_000)]
+    public async Task TheEncodingAndTheScale_AreJudgedBeforeTheSiteConnects()
+    {
+        var request = CreateRequest("x,other,label\n1,500,2\n3,700,1\n");
+        Assert.Equal("data.normalise", (await Join("raw", request)).Answer.Declined.Key);
+        Assert.NotNull((await Join("written", request, "data.normalise=false")).Answer.Ready);
+
+        await File.WriteAllBytesAsync(request.DataFile!, System.Text.Encoding.Latin1.GetBytes("x,note,label\n1,é,2\n"));
+        Assert.Contains("this is not UTF-8", Assert.Throws<InputException>(() => SiteConsent.ReadPolicy(request)).Message);
+    }
+
     private JoinRequest CreateRequest(string table = Table)
     {
         new PrivacyLedger(new(8, 1e-5, 200, Ledger)).TryCreate();

@@ -85,7 +85,7 @@ public sealed class StoredModelTests : IDisposable
         Refuses("the dataset lacks 'age', and the model lacks 'id'", Table("dose,id", init));
         Refuses("their order differs", Table("age,dose", init, "data.columns=[dose, age]"));
         Refuses("their order differs", Table("dose,age", init, "data.normalise={ mean: [0, 0], deviation: [1, 1] }"));
-        Notes("trained without data.normalise", Table("age,dose", From(Run(Table("age,dose", "data.normalise=null")))));
+        Notes("trained without data.normalise", Table("age,dose", From(Run(Table("age,dose", "data.normalise=false")))));
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class ExperimentDesignTests : IDisposable
     [Fact]
     public void ClientsInTheOrderOfASortedFile_GetANote()
     {
-        var path = _folder.Write("sorted.csv", "x,label\n" + string.Concat(Enumerable.Range(0, 40).Select(i => $"{i},{i / 10}\n")));
+        var path = _folder.Write("sorted.csv", "x,label\n" + string.Concat(Enumerable.Range(0, 40).Select(i => $"{i}.5,{i / 10}\n")));
         var data = $"data={{ source: csv, path: {path}, clients: 4, test_fraction: 0, partition: {{ kind: contiguous }} }}";
 
         AssertNote("the clients of width 1 hold only 2 of 4 classes", Load("heterofl", data, TwoWidths));
@@ -72,7 +72,7 @@ public sealed class ExperimentDesignTests : IDisposable
     [InlineData("source,target,day")]
     [InlineData("time,source,sender")]
     public void ContradictingHeader_IsRejected(string header) =>
-        Assert.Contains($"ring.csv:1: the header '{header}'", Assert.Throws<InputException>(() => LoadRing("sequence", header, "0,{0},{1}")).Message);
+        Assert.Contains($"ring.csv:1: the header '{header.Replace(',', ' ')}'", Assert.Throws<InputException>(() => LoadRing("sequence", header, "0,{0},{1}")).Message);
 
     [Fact]
     public void RoundsThatDoNotConnectTheClients_GetANote()

@@ -36,7 +36,7 @@ public sealed class LargeValuesTests : IDisposable
     public void AStoredRun_KeepsItsRoundedColumn_WithANote()
     {
         const string data = "source: csv, path: a.csv, clients: 1, test_fraction: 0";
-        var rounded = ExperimentSetup.DataHash(ExperimentSetup.LoadData(ExperimentFile.Load(Write(data))));
+        var rounded = ExperimentSetup.DataHash(ExperimentSetup.LoadData(ExperimentFile.Load(Write($"{data}, normalise: false"))));
         var file = Write($"{data}, normalise: true, sha256: '{rounded}'");
         var stored = ExperimentSetup.LoadData(ExperimentFile.LoadStored(file, null));
 

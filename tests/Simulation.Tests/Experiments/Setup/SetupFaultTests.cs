@@ -63,7 +63,7 @@ public sealed class SetupFaultTests : IDisposable
     [InlineData("1,0,1,nan,0,1", "line 1, column 4: 'nan' is not 0 or 1")]
     public void CellsOfATrace_AreNamedByLineAndColumn(string row, string expected)
     {
-        var trace = _folder.Write("trace.csv", string.Concat(Enumerable.Repeat(row + "\n", 5)));
+        var trace = _folder.Write("trace.csv", string.Concat(Enumerable.Repeat(row + "\n", 5)) + "1,1,1,1,1,1\n");
         var faults = Faults("fedavg", [$"participation={{ kind: trace, path: {trace} }}"]);
 
         Assert.Equal(5, faults.Count);

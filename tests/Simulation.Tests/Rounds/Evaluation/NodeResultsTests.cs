@@ -58,7 +58,7 @@ public sealed class NodeResultsTests : IDisposable
     {
         var path = _folder.Write("rows.csv", "a,b,label\n" + string.Concat(Enumerable.Range(0, 60).Select(i => $"{i % 3},{i % 2},{i % 7}\n")));
 
-        var run = Run("model.loss=half_squared_error", $"data={{ source: csv, path: '{path}', test_path: '{_folder.Write("test.csv", "a,b,label\n1,1,3\n2,0,5\n")}', clients: 6 }}");
+        var run = Run("model.loss=half_squared_error", $"data={{ source: csv, path: '{path}', test_path: '{_folder.Write("test.csv", "a,b,label\n1,1,3\n2,0,5\n")}', clients: 6 }}", "data.normalise=false");
 
         Check(run,
             """

@@ -33,8 +33,8 @@ public sealed class ObservationTests
         ["unreliable"] = (Run(_ => _round) with { Remark = "It is unreliable." }, "It is unreliable.", Run(_ => _round)),
         ["worse_than_mean"] = (
             Run(_ => _round) with { Inspection = InspectTargets(500), LossOfMean = 0.39 },
-            "The model is worse than always predicting the mean. The targets have values of magnitude 500, and data.normalise does not "
-                + "scale them; divide them by about that much in your data.",
+            "The model is worse than always predicting the mean. The targets have values of magnitude 500, and are not standardised; "
+                + "set data.normalise.targets, or divide them by about that much in your data.",
             Run(_ => _round) with { Inspection = InspectTargets(500), LossOfMean = 0.4 }),
         ["drained_weights"] = (
             Run(t => With("min_push_weight", t == 40 ? 0.0005 : 0.5) with { Round = t }),
@@ -214,7 +214,7 @@ public sealed class ObservationTests
     private static DataInspection InspectTargets(float target)
     {
         var samples = Dataset.OfTargets([0, 1], 1, [target, -target]);
-        return new(new(samples, null, ClientPartition.FromOwners([0, 0], 1)), scaleRemedy: null, hasOwnClients: false);
+        return new(new(samples, null, ClientPartition.FromOwners([0, 0], 1)), areMeasurements: false, hasOwnClients: false, scalesTargets: false);
     }
 
     private static RoundRecord With(string column, double value) => _round with { Extra = new Dictionary<string, double> { [column] = value } };

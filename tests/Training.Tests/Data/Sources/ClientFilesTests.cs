@@ -55,7 +55,7 @@ public sealed class ClientFilesTests : IDisposable
     [Fact]
     public void FilesThatDiffer_AreNamed()
     {
-        Refusal.Says("clients: the directory is empty; it must contain one file per client", () => Load(CsvSource.Kind));
+        Refusal.Says("clients: the directory has no training files; it must contain one file per client", () => Load(CsvSource.Kind));
         _folder.Write("clients/a.csv", "a,b,label\n1,2,0\n");
         _folder.Write("clients/b.csv", "c,a,label\n1,2,0\n");
         Refusal.Says("clients/b.csv: the columns differ from those of", () => Load(CsvSource.Kind));

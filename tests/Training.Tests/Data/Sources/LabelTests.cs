@@ -10,7 +10,7 @@ public sealed class LabelTests : IDisposable
     [Theory]
     [InlineData("1 -1 1", new[] { "-1", "1" }, new[] { 1, 0, 1 })]
     [InlineData("0.5 -2 10 -2.0", new[] { "-2", "0.5", "10" }, new[] { 1, 0, 2, 0 })]
-    [InlineData("dog cat Dog", new[] { "Dog", "cat", "dog" }, new[] { 2, 1, 0 })]
+    [InlineData("dog cat Emu", new[] { "Emu", "cat", "dog" }, new[] { 2, 1, 0 })]
     public void LabelsThatAreNoClasses_AreNumberedAscending(string labels, string[] names, int[] classes)
     {
         var data = Load(labels);
@@ -22,7 +22,7 @@ public sealed class LabelTests : IDisposable
     }
 
     [Theory]
-    [InlineData("CAT cat dog", "; CAT and cat look alike but are treated as different.")]
+    [InlineData("CAT cat dog cat", ": cat is class 0, dog is class 1.")]
     [InlineData("cat dog cat.", "; cat and cat. look alike")]
     [InlineData("cat dog ｃａｔ", "; cat and ｃａｔ look alike")]
     public void LabelsThatLookMuchTheSame_AreNamed(string labels, string note) => Assert.Contains(note, Assert.Single(Load(labels).Notes));
@@ -55,8 +55,8 @@ public sealed class LabelTests : IDisposable
 
     [Fact]
     public void LabelsThatAreAllDifferent_AreNoClasses() => Refusal.Says(
-        "200 distinct labels, such as '0.25', in 200 samples are too many to be classes",
-        () => Load(string.Join(' ', Enumerable.Range(0, 200).Select(i => $"{i}.25"))));
+        "200 distinct labels, such as 'c0', in 200 samples are too many to be classes",
+        () => Load(string.Join(' ', Enumerable.Range(0, 200).Select(i => $"c{i}"))));
 
     [Theory]
     [InlineData("485610 580501 3")]
@@ -124,5 +124,5 @@ public sealed class LabelTests : IDisposable
         (Given.Task with { Labels = use }).Load(CsvSource.Kind, [("path", Write(labels)), ("clients", 1), ("test_fraction", 0.0), .. options]);
 
     private string Write(string labels) =>
-        _folder.Write("a.csv", "a,label\n" + string.Concat(labels.Split(' ').Select((label, i) => $"{i},{label}\n")));
+        _folder.Write("a.csv", "a,label\n" + string.Concat(labels.Split(' ').Select((label, i) => $"{i % 20},{label}\n")));
 }

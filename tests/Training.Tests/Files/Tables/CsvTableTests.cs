@@ -12,7 +12,7 @@ public sealed class CsvTableTests : IDisposable
     [Fact]
     public void Table_IsReadWithTheLabelSetApart()
     {
-        var table = CsvTable.Read(_folder.Write("a.csv", "a,label,b\n1,0,2.5\n\n-3e2,4,.5\n"), "label");
+        var table = Read(_folder.Write("a.csv", "a,label,b\n1,0,2.5\n\n-3e2,4,.5\n"), "label");
 
         Assert.Equal(["a", "b"], table.Columns);
         Assert.Equal(2, table.Rows);
@@ -23,7 +23,7 @@ public sealed class CsvTableTests : IDisposable
     [Fact]
     public void EveryBadCell_IsNamedByLine()
     {
-        var error = Assert.Throws<InputException>(() => CsvTable.Read(_folder.Write("a.csv", "a,b,label\n1,x,0\n1,2\n1,2,NaN\n1,2,1\n"), "label"));
+        var error = Assert.Throws<InputException>(() => Read(_folder.Write("a.csv", "a,b,label\n1,x,0\n1,2\n1,2,NaN\n1,2,1\n"), "label"));
 
         Assert.Equal(3, error.Faults.Count);
         Assert.Contains("line 2, column 'b': 'x'", error.Faults[1], StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public sealed class CsvTableTests : IDisposable
     public void AColumnOfText_IsOneFault()
     {
         var rows = string.Concat(Enumerable.Range(0, 30).Select(i => $"{i},checked,{(i == 25 ? "x" : "1")},0\n"));
-        var error = Assert.Throws<InputException>(() => CsvTable.Read(_folder.Write("a.csv", $"a,remarks,b,label\n{rows}"), "label"));
+        var error = Assert.Throws<InputException>(() => Read(_folder.Write("a.csv", $"a,remarks,b,label\n{rows}"), "label"));
 
         Assert.Equal(2, error.Faults.Count);
         Assert.EndsWith("column 'remarks' contains text, such as 'checked'\nSet these keys in the data section:\n  categories: auto", error.Faults[1]);
@@ -51,7 +51,7 @@ public sealed class CsvTableTests : IDisposable
     [InlineData("\uFEFF a , \"label\" , b\n 1 , 0 , 2.5\n -3 , 4 , .5\n")]
     public void QuotesSeparatorsAndDecimalCommas_AreReadAlike(string text)
     {
-        var table = CsvTable.Read(_folder.Write("a.csv", text), "label");
+        var table = Read(_folder.Write("a.csv", text), "label");
 
         Assert.Equal(["a", "b"], table.Columns);
         Assert.Equal([1f, 2.5f, -3, 0.5f], table.Features);
@@ -72,12 +72,12 @@ public sealed class CsvTableTests : IDisposable
     [InlineData("1,0,cat", "line 3, column 'label': 'cat' is text, but the label in line 2 is a number")]
     [InlineData("\"0,5\",0,1", "line 3, column 'a': '0,5' is not a finite number; if you use decimal commas, use semicolons as the delimiter")]
     public void WhatFloat32CannotHold_IsNamedByLineAndColumn(string row, string expected) =>
-        Refusal.Says(expected, () => CsvTable.Read(_folder.Write("a.csv", $"a,b,label\n1,2,0\n{row}\n"), "label"));
+        Refusal.Says(expected, () => Read(_folder.Write("a.csv", $"a,b,label\n1,2,0\n{row}\n"), "label"));
 
     [Fact]
     public void CommasAndPoints_AreNotMixed() => Refusal.Says(
         "mixes decimal commas (line 2) and decimal points (line 3)",
-        () => CsvTable.Read(_folder.Write("a.csv", "a;label\n1,5;0\n1.5;1\n"), "label"));
+        () => Read(_folder.Write("a.csv", "a;label\n1,5;0\n1.5;1\n"), "label"));
 
     [Theory]
     [InlineData("Results of spring,,\na,label,b\n1,0,2.5\n-3,4,.5\n", "line 1 is not a header and was skipped")]
@@ -91,7 +91,7 @@ public sealed class CsvTableTests : IDisposable
     [InlineData("a;label;b\n1;0;2,5\n\u22123;4;0,5\n", null)]
     public void WhatSpreadsheetsAdd_IsLeftOut(string text, string? above)
     {
-        var table = CsvTable.Read(_folder.Write("a.csv", text), "label");
+        var table = Read(_folder.Write("a.csv", text), "label");
 
         Assert.Equal([1f, 2.5f, -3, 0.5f], table.Features);
         Assert.Equal([0.0, 4], table.Labels);
@@ -102,7 +102,7 @@ public sealed class CsvTableTests : IDisposable
     [Fact]
     public void TrueAndFalse_AreOneAndZeroAsFeatures_AndTextAsLabels()
     {
-        var table = CsvTable.Read(_folder.Write("a.csv", "a,label\nTrue,yes\nFALSE,True\n"), "label");
+        var table = Read(_folder.Write("a.csv", "a,label\nTrue,yes\nFALSE,True\n"), "label");
 
         Assert.Equal([1f, 0], table.Features);
         Assert.Equal(["yes", "True"], table.TextLabels!);
@@ -111,18 +111,18 @@ public sealed class CsvTableTests : IDisposable
     [Fact]
     public void Thousands_AreNotTakenForFractions()
     {
-        Assert.Equal([1234.5f, 2], CsvTable.Read(_folder.Write("a.csv", "a;label\n1\u202F234,5;0\n2,0;1\n"), "label").Features);
-        Assert.Equal([1.234f, 0.5f], CsvTable.Read(_folder.Write("a.csv", "a;label\n1,234;0\n0,5;1\n"), "label").Features);
-        Refusal.Says("'1.234,5' is not a finite number; remove the thousands separators", () => CsvTable.Read(_folder.Write("a.csv", "a;label\n1.234,5;0\n"), "label"));
-        Refusal.Says("'45.000' in line 2 is ambiguous", () => CsvTable.Read(_folder.Write("a.csv", "a;label\n45.000;0\n950;1\n"), "label"));
-        Refusal.Says("'1,234' in line 2 is ambiguous", () => CsvTable.Read(_folder.Write("a.csv", "a\tlabel\n1,234\t0\n"), "label"));
-        Refusal.Says("'1,234' is not a finite number; remove the thousands separator or, if it is a decimal comma, use semicolons", () => CsvTable.Read(_folder.Write("a.csv", "a,label\n\"1,234\",0\n"), "label"));
+        Assert.Equal([1234.5f, 2], Read(_folder.Write("a.csv", "a;label\n1\u202F234,5;0\n2,0;1\n"), "label").Features);
+        Assert.Equal([1.234f, 0.5f], Read(_folder.Write("a.csv", "a;label\n1,234;0\n0,5;1\n"), "label").Features);
+        Refusal.Says("'1.234,5' is not a finite number; remove the thousands separators", () => Read(_folder.Write("a.csv", "a;label\n1.234,5;0\n"), "label"));
+        Refusal.Says("'45.000' in line 2 is ambiguous", () => Read(_folder.Write("a.csv", "a;label\n45.000;0\n950;1\n"), "label"));
+        Refusal.Says("'1,234' in line 2 is ambiguous", () => Read(_folder.Write("a.csv", "a\tlabel\n1,234\t0\n"), "label"));
+        Refusal.Says("'1,234' is not a finite number; remove the thousands separator or, if it is a decimal comma, use semicolons", () => Read(_folder.Write("a.csv", "a,label\n\"1,234\",0\n"), "label"));
     }
 
     [Fact]
     public void TextLabels_StayText()
     {
-        var table = CsvTable.Read(_folder.Write("a.csv", "a,label\n1,cat\n2,\"dog, \"\"big\"\"\"\n"), "label");
+        var table = Read(_folder.Write("a.csv", "a,label\n1,cat\n2,\"dog, \"\"big\"\"\"\n"), "label");
 
         Assert.Equal(["cat", "dog, \"big\""], table.TextLabels!);
         Assert.Empty(table.Labels);
@@ -131,17 +131,17 @@ public sealed class CsvTableTests : IDisposable
     [Fact]
     public void AColumnOfClients_IsNoFeature()
     {
-        var table = CsvTable.Read(_folder.Write("a.csv", "a,client,label\n1,ann,0\n2,bob,1\n"), "label", "client");
+        var table = Read(_folder.Write("a.csv", "a,client,label\n1,ann,0\n2,bob,1\n"), "label", "client");
 
         Assert.Equal(["a"], table.Columns);
         Assert.Equal(["ann", "bob"], table.Clients!);
-        Refusal.Says("line 2, column 'client': the cell is empty", () => CsvTable.Read(_folder.Write("a.csv", "a,client,label\n1,,0\n"), "label", "client"));
-        Refusal.Says("set data.partition.column to one of a, label", () => CsvTable.Read(_folder.Write("a.csv", "a,label\n1,0\n"), "label", "client"));
+        Refusal.Says("line 2, column 'client': the cell is empty", () => Read(_folder.Write("a.csv", "a,client,label\n1,,0\n"), "label", "client"));
+        Refusal.Says("set data.partition.column to one of a, label", () => Read(_folder.Write("a.csv", "a,label\n1,0\n"), "label", "client"));
     }
 
     [Fact]
     public void BytesOfAnArchive_AreNoTable() =>
-        Refusal.Says("expected CSV text, but found a zip archive; use source: npz", () => CsvTable.Read(_folder.Write("a.csv", [.. "PK\x03\x04"u8, 0, 0]), "label"));
+        Refusal.Says("expected CSV text, but found a zip archive; use source: npz", () => Read(_folder.Write("a.csv", [.. "PK\x03\x04"u8, 0, 0]), "label"));
 
     [Fact]
     public void AGzippedTableThatEndsTooEarly_IsRefused()
@@ -150,7 +150,7 @@ public sealed class CsvTableTests : IDisposable
         using (var gzip = new GZipStream(packed, CompressionMode.Compress, leaveOpen: true))
             gzip.Write(Encoding.ASCII.GetBytes("a,label\n" + string.Concat(Enumerable.Range(0, 5000).Select(i => $"{i * 7919 % 10007},{i % 2}\n"))));
 
-        Refusal.Says("a.csv: the file is damaged", () => CsvTable.Read(_folder.Write("a.csv", packed.ToArray()[..^5000]), "label"));
+        Refusal.Says("a.csv: the file is damaged", () => Read(_folder.Write("a.csv", packed.ToArray()[..^5000]), "label"));
     }
 
     [Theory]
@@ -169,5 +169,13 @@ public sealed class CsvTableTests : IDisposable
     [InlineData("a,label\n", "no rows")]
     [InlineData("label\n1\n", "no columns other than")]
     public void UnusableTable_IsRefused(string text, string expected) =>
-        Refusal.Says(expected, () => CsvTable.Read(_folder.Write("a.csv", text), "label"));
+        Refusal.Says(expected, () => Read(_folder.Write("a.csv", text), "label"));
+
+    private static ParsedTable Read(string path, string label, string? clients = null)
+    {
+        var reader = new TableReader(new(label) { ClientColumn = clients });
+        var table = InputFile.Read(path, file => CsvTable.Read(path, file, reader, reader.Rules));
+        reader.Check();
+        return table;
+    }
 }

@@ -82,29 +82,21 @@ public sealed class ClientOrderTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true, "client_1", "client_2", "client_10")]
-    [InlineData(true, "v2_9", "v2_10", "v2_11")]
-    [InlineData(false, "client_01", "client_02", "client_10")]
-    [InlineData(false, "a_10", "a_2", "b_3")]
-    public void NumberedNamesOutOfOrder_GetAWarningIfAKeyUsesNumbers(bool isDue, params string[] names)
-    {
-        var data = WriteClients(names);
-
-        Assert.Equal(isDue, OrderNotes.Collect(Load(data, "devices={ kind: durations, seconds: [1, 2, 3] }")).Any());
-        Assert.Empty(OrderNotes.Collect(Load(data)));
-    }
+    [InlineData("client_1", "client_2", "client_10")]
+    [InlineData("v2_9", "v2_10", "v10_1")]
+    [InlineData("client_01", "client_02", "client_10")]
+    public void NumberedNames_BecomeClientsInNumericOrder(params string[] names) =>
+        Assert.Equal(names.Select(name => $"{name}.csv"), Load(WriteClients(names)).Data.ClientNames);
 
     [Theory]
-    [InlineData("1,2\n2,10\n", "position", true)]
-    [InlineData("c1,c2\nc2,c10\n", "position", false)]
-    [InlineData("c1,c2\nc2,c10\n", "names", false)]
-    public void NumberedNames_GetNoWarningForAGraphWithTheirNames(string edges, string match, bool isDue)
+    [InlineData("hub.csv", "1,0\n1,2\n")]
+    [InlineData("hub.csv", "c2,c10\nc2,c1\n")]
+    [InlineData("hub.gml", "graph [ node [ id 0 label \"1\" ] node [ id 1 label \"2\" ] node [ id 2 label \"0\" ] edge [ source 0 target 1 ] edge [ source 0 target 2 ] ]")]
+    public void TheNumberOfANode_IsThatOfItsClient(string file, string graph)
     {
-        var topology = $"topology={{ kind: edges, path: {_folder.Write("graph.csv", edges)}, {(match == "names" ? "match: names" : "placement: index")} }}";
-        const string Note = "data: 'c10.csv' is client 1 and 'c2.csv' is client 2, but the experiment refers to clients by number. "
-            + "Pad the numbers in the names with zeros.";
+        var setup = Load(WriteClients("c1", "c2", "c10"), Gossip, $"topology={{ kind: edges, path: {_folder.Write(file, graph)} }}");
 
-        Assert.Equal(isDue ? [Note] : [], RunFinding.ListTexts(OrderNotes.Collect(Load(WriteClients("c1", "c2", "c10"), Gossip, topology))));
+        Assert.Equal([1, 2, 1], Enumerable.Range(0, 3).Select(node => Graph.From(setup.Mixing!.First).Neighbours(node).Count));
     }
 
     [Theory]

@@ -56,13 +56,14 @@ public sealed class HeterogeneousDataTests : IDisposable
     [Theory]
     [InlineData(3, 1, false)]
     [InlineData(1000, 3, true)]
-    public void RepeatedRows_AreReportedOnlyIfTheyAreCopies(int categories, int copies, bool isReported)
+    public void RepeatedRows_AreHeldOutTogetherOnlyIfTheyAreCopies(int categories, int copies, bool areSeparated)
     {
         var rows = Enumerable.Range(0, 300).Select(_ => $"{_random.NextInt(categories)},{_random.NextInt(categories)},{_random.NextInt(2)}");
 
         var setup = ExperimentSetup.Load(Load(WriteTable("a,b,label", rows.SelectMany(row => Enumerable.Repeat(row, copies)), "clients: 2")));
 
-        Assert.Equal(isReported, setup.Data.Findings.Any(finding => finding.Topic == "repeated_samples"));
+        Assert.Equal(areSeparated, setup.Data.Sensitivities.HasFlag(EarlierReading.WithCopies));
+        Assert.DoesNotContain(setup.Data.Findings, finding => finding.Topic == "repeated_samples");
     }
 
     [Fact]

@@ -37,7 +37,8 @@ public sealed class SamplePreparationTests : IDisposable
     [Theory]
     [InlineData("data.normalise=true", "normalise: true\n")]
     [InlineData("data.normalise={ mean: [0.25], deviation: [0.5] }", "normalise:\n    mean: [0.25]\n    deviation: [0.5]\n")]
-    [InlineData("data.normalise=false", null)]
+    [InlineData("data.normalise=false", "normalise: false\n")]
+    [InlineData("data.normalise=null", null)]
     public void TheResolvedFile_SaysIt_WhereItIsAskedFor(string set, string? expected)
     {
         var setup = ExperimentSetup.Load(Digits.Of("fedavg", set));
@@ -93,7 +94,7 @@ public sealed class SamplePreparationTests : IDisposable
     [Theory]
     [InlineData("data.normalise={ mean: [0.5] }", "set both mean and deviation")]
     [InlineData("data.normalise={ mean: [0.5], deviation: [0] }", "data.normalise.deviation[0]: 0 is out of range")]
-    [InlineData("data.normalise=1", "data.normalise: this must be true or a mapping with the keys mean, deviation or null")]
+    [InlineData("data.normalise=1", "data.normalise: this must be true or a mapping with the keys mean, deviation, targets or null")]
     [InlineData("data={ source: digits, clients: 0, external_clients: 2, normalise: true }", "true computes statistics from simulated clients, but there are none; give explicit values")]
     public void WhatTheFileTells_IsRefusedThere(string set, string expected) =>
         Assert.Contains(expected, Assert.Single(Assert.Throws<InputException>(() => Digits.Of("fedavg", set)).Faults));
