@@ -1,5 +1,5 @@
 using System.Net;
-using Starling.Files.Storage;
+using Starling.Experiments.Sites;
 
 namespace Starling.Testing;
 

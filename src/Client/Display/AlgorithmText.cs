@@ -45,5 +45,6 @@ internal static class AlgorithmText
             .Select((line, i) => i == 0 ? $"  {entry.Name}".PadRight(indent) + line[indent..] : line));
     }
 
-    private static IEnumerable<string> Wrapped(string text, int indent, int width = Width) => TextLayout.Wrap(text, width, indent, indent);
+    private static List<string> Wrapped(string text, int indent, int width = Width) =>
+        LineWrapping.WrapProse(new string(' ', indent) + text, width, indent: 0);
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Spectre.Console;
 
 namespace Starling.Client.Terminals;
@@ -56,9 +55,6 @@ internal sealed class Screen
             HasColour = hasEscapes && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR")),
         };
     }
-
-    /// <summary>Returns the number of cells that a line occupies. Chinese characters, for example, take two.</summary>
-    public static int MeasureText(string text) => Ascii.IsValid(text) ? text.Length : text.GetCellWidth();
 
     /// <summary>Colours a text, if colours are enabled.</summary>
     public string Paint(string text, TextColour colour) => HasColour ? $"\e[{(int)colour}m{text}\e[0m" : text;

@@ -22,7 +22,7 @@ internal static class StatusLine
         {
             if (line == "")
                 line = part!;
-            else if (Screen.MeasureText($"{line}  {part}") <= width)
+            else if (TextLayout.MeasureText($"{line}  {part}") <= width)
                 line += $"  {part}";
         }
 

@@ -11,7 +11,7 @@ internal sealed record TableColumn(string Heading, IReadOnlyList<string> Cells)
     public Overflow Overflow { get; init; }
 
     /// <summary>Returns the width of its widest cell or heading line.</summary>
-    public int MeasureWidth() => Cells.Concat(Heading.Split('\n')).Max(Screen.MeasureText);
+    public int MeasureWidth() => Cells.Concat(Heading.Split('\n')).Max(TextLayout.MeasureText);
 }
 
 internal enum Overflow
@@ -85,7 +85,7 @@ internal sealed class TableLayout
     {
         if (column.Heading.Contains('\n'))
             return column;
-        var width = column.Cells.Concat(column.Heading.Split(' ')).Max(Screen.MeasureText);
+        var width = column.Cells.Concat(column.Heading.Split(' ')).Max(TextLayout.MeasureText);
         return column with { Heading = string.Join('\n', LineWrapping.WrapProse(column.Heading, width + 1, indent: 0)) };
     }
 
@@ -139,11 +139,11 @@ internal sealed class TableLayout
             lines.AddRange(below.SelectMany(column => RenderBelow(column, row)));
         }
 
-        lines.Insert(rule, new('─', Math.Min(_width, lines.Max(Screen.MeasureText))));
+        lines.Insert(rule, new('─', Math.Min(_width, lines.Max(TextLayout.MeasureText))));
         return lines.FindAll(line => line != "");
 
         string JoinCells(IEnumerable<string> cells) =>
-            string.Join(Gap, cells.Select((cell, i) => PadCell(cell, widths[i], columns[i].AlignsRight))).TrimEnd();
+            string.Join(Gap, cells.Select((cell, i) => TextLayout.PadCell(cell, widths[i], columns[i].AlignsRight))).TrimEnd();
     }
 
     private List<string> RenderBelow(TableColumn column, int row)
@@ -152,14 +152,8 @@ internal sealed class TableLayout
         if (cell == "")
             return [];
         var label = column.Heading == "" ? Gap : $"{Gap}{column.Heading.Replace('\n', ' ')}: ";
-        if (column.Overflow == Overflow.BelowUnbroken && Screen.MeasureText(label + cell) > _width)
+        if (column.Overflow == Overflow.BelowUnbroken && TextLayout.MeasureText(label + cell) > _width)
             return [label.TrimEnd(), Gap + Gap + cell];
         return LineWrapping.WrapProse(label + cell, _width, Gap.Length);
-    }
-
-    private static string PadCell(string cell, int width, bool alignsRight)
-    {
-        var padding = new string(' ', width - Screen.MeasureText(cell));
-        return alignsRight ? padding + cell : cell + padding;
     }
 }

@@ -99,7 +99,7 @@ internal sealed class TerminalWriter(TextWriter inner, Screen? screen) : TextWri
         return OperatingSystem.IsWindows() ? $"\"{path}\"" : $"'{path.Replace("'", "'\\''")}'";
     }
 
-    private bool Fits(string line) => screen is null || Screen.MeasureText(line) <= screen.Width;
+    private bool Fits(string line) => screen is null || TextLayout.MeasureText(line) <= screen.Width;
 
     // Several threads may write, and the status area takes the same lock.
     private void WriteLines(IEnumerable<string> lines)

@@ -8,9 +8,6 @@ internal static class DenseFeatures
     /// <param name="samples">Number of samples.</param>
     /// <param name="width">Features of a sample.</param>
     /// <exception cref="InputException">It would take more memory than there is.</exception>
-    public static float[] Allocate(string path, int samples, int width) => Allocate<float>(path, samples, width);
-
-    /// <inheritdoc cref="Allocate(string, int, int)"/>
     public static T[] Allocate<T>(string path, int samples, int width)
         where T : unmanaged
     {

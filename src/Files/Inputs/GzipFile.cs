@@ -14,11 +14,7 @@ internal static class GzipFile
     internal static void RejectTruncatedFiles() => AppContext.SetSwitch("System.IO.Compression.UseStrictValidation", true);
 
     /// <summary>The plain content, and the most bytes it can have; the caller keeps <paramref name="file"/> open.</summary>
-    public static (Stream Content, long MaxBytes) Plain(Stream file)
-    {
-        Span<byte> magic = stackalloc byte[2];
-        var gzipped = file.ReadAtLeast(magic, 2, throwOnEndOfStream: false) == 2 && magic is [0x1f, 0x8b];
-        file.Seek(0, SeekOrigin.Begin);
-        return gzipped ? (new GZipStream(file, CompressionMode.Decompress), file.Length * MaxExpansion) : (file, file.Length);
-    }
+    public static (Stream Content, long MaxBytes) Plain(Stream file) => FileKind.Detect(file) == FileKind.Gzip
+        ? (new GZipStream(file, CompressionMode.Decompress), file.Length * MaxExpansion)
+        : (file, file.Length);
 }

@@ -84,21 +84,11 @@ internal sealed class InputFolder : IDisposable
         var most = _entries.GetValueOrDefault(name) is { } entry
             ? (int)Math.Min(CheckedStream.MaxLength(entry.CompressedLength), Array.MaxLength)
             : Array.MaxLength;
-        var (bytes, length) = (new byte[1 << 12], 0);
-        while (stream.Read(bytes.AsSpan(length)) is > 0 and var read)
-        {
-            length += read;
-            if (length == most)
-            {
-                throw new InputException(
-                    $"{Where(name)}: the file is {most >> 20} MiB or larger; split it, or create the archive without compression.");
-            }
-
-            if (length == bytes.Length)
-                Array.Resize(ref bytes, (int)Math.Min(2L * length, most));
-        }
-
-        return bytes[..length];
+        var (bytes, buffer) = (new MemoryStream(), new byte[1 << 12]);
+        while (bytes.Length < most && stream.Read(buffer) is > 0 and var read)
+            bytes.Write(buffer, 0, (int)Math.Min(read, most - bytes.Length));
+        return bytes.Length < most ? bytes.ToArray() : throw new InputException(
+            $"{Where(name)}: the file is {most >> 20} MiB or larger; split it, or create the archive without compression.");
     });
 
     /// <summary>A file whose readers go back and forth; one of an archive is in memory then.</summary>

@@ -41,16 +41,8 @@ internal static class NpyTypes
     ];
 
     /// <summary>The type behind NumPy's description, or null where it is not supported.</summary>
-    public static NpyType? Parse(string descr)
-    {
-        foreach (var row in Table)
-        {
-            if (row.Descr == descr && row.Type != NpyType.Text)
-                return row.Type;
-        }
-
-        return null;
-    }
+    public static NpyType? Parse(string descr) =>
+        Array.Find(Table, row => row.Descr == descr) is { Descr: not null, Type: not NpyType.Text } found ? found.Type : null;
 
     /// <summary>NumPy's description, for example <c>&lt;f4</c>.</summary>
     public static string Descr(this NpyType type) => Table[(int)type].Descr;
@@ -63,14 +55,7 @@ internal static class NpyTypes
 
     /// <summary>The type whose elements are <typeparamref name="T"/>.</summary>
     /// <exception cref="NotSupportedException">No array element is a <typeparamref name="T"/>.</exception>
-    public static NpyType For<T>()
-    {
-        foreach (var row in Table)
-        {
-            if (row.Clr == typeof(T))
-                return row.Type;
-        }
-
-        throw new NotSupportedException($"{typeof(T)} is not a supported element type for NPY arrays.");
-    }
+    public static NpyType For<T>() => Array.Find(Table, row => row.Clr == typeof(T)) is { Clr: not null } found
+        ? found.Type
+        : throw new NotSupportedException($"{typeof(T)} is not a supported element type for NPY arrays.");
 }

@@ -76,16 +76,6 @@ internal sealed class ParquetTable
         return (all, widths.Sum());
     }
 
-    /// <summary>A column of numbers, finite in float32.</summary>
-    /// <exception cref="InputException">There is a null, or a number is not finite.</exception>
-    public double[] ReadNumbers(ParquetColumn column)
-    {
-        var (width, all) = (1, new List<double>());
-        foreach (var (file, same, rows) in Groups(column))
-            all.AddRange(file.ReadNumbers<double>(same[0], rows, ref width));
-        return [.. all];
-    }
-
     /// <summary>A column of texts or of whole numbers, as texts.</summary>
     /// <exception cref="InputException">There is a null, or the column has other values.</exception>
     public string[] ReadTexts(ParquetColumn column) =>

@@ -6,7 +6,6 @@ namespace Starling.Files.Tables;
 internal sealed partial class CsvNumbers(char separator)
 {
     private const int MaxNumber = 64;
-    private static readonly string[] NoNumbers = ["nan", "-nan", "+nan", "inf", "-inf", "+inf", "infinity", "-infinity", "+infinity"];
     private int _commaLine;
     private int _pointLine;
     private string? _doubtful;
@@ -29,16 +28,7 @@ internal sealed partial class CsvNumbers(char separator)
     public static bool IsNumber(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 
     /// <summary>Whether a text stands for a number that is infinite or for none, as programs write it.</summary>
-    public static bool IsNoNumber(ReadOnlySpan<char> cell)
-    {
-        foreach (var word in NoNumbers)
-        {
-            if (cell.Equals(word, StringComparison.OrdinalIgnoreCase))
-                return true;
-        }
-
-        return false;
-    }
+    public static bool IsNoNumber(ReadOnlySpan<char> cell) => NoNumber().IsMatch(cell);
 
     /// <summary>As <see cref="Read"/>; true and false are 1 and 0.</summary>
     public string? ReadOrFlag(ReadOnlySpan<char> cell, int line, out double value)
@@ -111,6 +101,9 @@ internal sealed partial class CsvNumbers(char separator)
         : "; if you use decimal commas, use semicolons as the delimiter";
 
     private static bool IsWithComma(ReadOnlySpan<char> cell) => cell.Count(',') == 1 && !cell.Contains('.');
+
+    [GeneratedRegex("^[-+]?(nan|inf|infinity)$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex NoNumber();
 
     // Between thousands, as in French; no ordinary ones, which may separate two numbers.
     [GeneratedRegex(@"(?<=\d)[\u00A0\u2009\u202F](?=\d{3}(?!\d))", RegexOptions.CultureInvariant)]

@@ -31,7 +31,7 @@ internal sealed class EncodedFeatures(IFeatures parsed, TableEncoding encoding, 
 
     public IFeatures Normalised(Normalisation by)
     {
-        var values = DenseFeatures.Allocate(reader.FirstPath!, Count, _width);
+        var values = DenseFeatures.Allocate<float>(reader.FirstPath!, Count, _width);
         EncodeRows<float>([.. Enumerable.Range(0, Count)], values);
         by.Apply(values, _width);
         return new FloatFeatures(values, _width);

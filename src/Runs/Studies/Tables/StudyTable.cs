@@ -103,7 +103,7 @@ internal sealed class StudyTable : IStudyTable
         IEnumerable<string>[] paragraphs =
         [
             Lines(columns), .. new OtherMetrics(Results).ListTables(), .. keys.Select(Lines),
-            notes.SelectMany(note => TextLayout.Wrap(note, Width, indent: 2)), TextLayout.Wrap(Caption, Width),
+            notes.SelectMany(note => LineWrapping.WrapProse(note, Width, indent: 2)), LineWrapping.WrapProse(Caption, Width, indent: 0),
         ];
         return string.Join("\n\n", paragraphs.Where(lines => lines.Any()).Select(lines => string.Join('\n', lines))) + "\n";
     }

@@ -72,7 +72,7 @@ internal static class ClientFiles
         var (first, at) = (files[0].Train, 0);
         if (files.Count == 1)
             return first;
-        var features = DenseFeatures.Allocate(path, files.Sum(file => file.Train.Labels.Count), first.Width);
+        var features = DenseFeatures.Allocate<float>(path, files.Sum(file => file.Train.Labels.Count), first.Width);
         foreach (var (_, samples, _) in files)
         {
             var (labels, others) = (samples.Labels, first.Labels);

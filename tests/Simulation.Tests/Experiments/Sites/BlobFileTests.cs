@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Starling.Training.Tests.Files.Storage;
+namespace Starling.Simulation.Tests.Experiments.Sites;
 
 public sealed class BlobFileTests : IDisposable
 {

@@ -1,4 +1,4 @@
-namespace Starling.Files.Storage;
+namespace Starling.Experiments.Sites;
 
 /// <summary>
 /// A value that is received in parts, in a file that outlives connection and process: a head with hash and length, then the bytes received.

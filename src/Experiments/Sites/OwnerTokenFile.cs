@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Starling.Files.Storage;
+namespace Starling.Experiments.Sites;
 
 /// <summary>
 /// The file in which a server leaves its owner's token for the clients of the same account. It counts only while the server holds the lock

@@ -1,4 +1,6 @@
-namespace Starling.Client.Terminals;
+using System.Text.RegularExpressions;
+
+namespace Starling.Runs.Formatting;
 
 /// <summary>Wraps lines at spaces. A word that is too long, such as a hash, gets its own line and stays whole.</summary>
 internal static partial class LineWrapping
@@ -7,13 +9,13 @@ internal static partial class LineWrapping
     /// <param name="indent">The indentation of continuation lines, in addition to that of the first line.</param>
     public static List<string> WrapProse(string text, int width, int indent)
     {
-        if (Screen.MeasureText(text) <= width)
+        if (TextLayout.MeasureText(text) <= width)
             return [text];
         indent = Math.Min(indent + text.Length - text.TrimStart(' ').Length, width / 2);
         var words = new List<string>();
         foreach (Match phrase in Phrase().Matches(text))
         {
-            if (indent + Screen.MeasureText(phrase.Value.TrimStart(' ')) <= width)
+            if (indent + TextLayout.MeasureText(phrase.Value.TrimStart(' ')) <= width)
                 words.Add(phrase.Value);
             else
                 words.AddRange(Word().Matches(phrase.Value).Select(word => word.Value));
@@ -27,7 +29,7 @@ internal static partial class LineWrapping
     {
         const string Continuation = " \\";
         command = $"  {command}";
-        if (OperatingSystem.IsWindows() || Screen.MeasureText(command) <= width)
+        if (OperatingSystem.IsWindows() || TextLayout.MeasureText(command) <= width)
             return [command];
         var arguments = Argument().Matches(command).Select(argument => argument.Value);
         var lines = FillLines(arguments, width - Continuation.Length, indent: 4);
@@ -40,7 +42,7 @@ internal static partial class LineWrapping
         List<string> lines = [""];
         foreach (var word in words)
         {
-            if (lines[^1] != "" && Screen.MeasureText(lines[^1] + word) > width)
+            if (lines[^1] != "" && TextLayout.MeasureText(lines[^1] + word) > width)
                 lines.Add(new string(' ', indent) + word.TrimStart(' '));
             else
                 lines[^1] += word;
