@@ -61,7 +61,7 @@ internal sealed class Spellings
         texts.Select(text => FindVariant(text) is { } other && AreLetters(text, other) ? (text, other) : default((string, string)?))
             .FirstOrDefault(pair => pair is not null);
 
-    private static string Fold(string text) => Names.Composed(text.Trim()).ToLowerInvariant();
+    public static string Fold(string text) => Names.Composed(text.Trim()).ToLowerInvariant();
 
     private static bool AreLetters(string text, string other) =>
         Fold(text).Length == 1 && Names.Composed(text.Trim()) != Names.Composed(other.Trim());

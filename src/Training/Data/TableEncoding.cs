@@ -54,6 +54,7 @@ internal sealed record TableEncoding(IReadOnlyList<EncodedColumn> Columns)
             var spellings = Spellings.Choose(seen, listed: [], reader.Rules.Text.Run);
             RejectLetterPair(reader, column, spellings);
             var values = Numbering.OfNames(seen.Keys.Select(spellings.Respell), asStored: true).Names;
+            RejectAlike(reader, column, values);
             if (statistics[i].Count == 0)
                 unusable.Add($"column '{column.Name}' has no values in the training samples");
             else if (values.Count > FeatureColumn.MaxCategories)
@@ -108,11 +109,6 @@ internal sealed record TableEncoding(IReadOnlyList<EncodedColumn> Columns)
             yield break;
         var names = Names.List(Array.ConvertAll(fitted, column => column.Name), "columns");
         yield return $"data.categories: with {names} encoded one-hot, a sample has {Width} features.";
-        foreach (var column in fitted)
-        {
-            if (Names.FindAlike(column.Categories!) is var (first, second))
-                yield return $"data.categories: in column '{column.Name}', '{first}' and '{second}' look alike but are two categories.";
-        }
     }
 
     /// <summary>Returns a note for each column in which some samples have a category that the encoding lacks.</summary>
@@ -145,6 +141,15 @@ internal sealed record TableEncoding(IReadOnlyList<EncodedColumn> Columns)
         reader.Rules.Text.Run.Reject(
             $"{reader.FirstPath}: in column '{column.Name}', '{text}' and '{value}' differ only in case. If they are one category, write "
             + $"'{value}' for both.{otherwise}");
+    }
+
+    private static void RejectAlike(TableReader reader, FeatureColumn column, IEnumerable<string> values)
+    {
+        if (Names.FindAlike(values.DistinctBy(Spellings.Fold)) is not var (first, second))
+            return;
+        reader.Rules.Text.Run.Reject(
+            $"{reader.FirstPath}: in column '{column.Name}', {Names.List([first, second], "values")} look alike. If they are one category, "
+            + "write them alike. If not, list both in data.categories.");
     }
 
     private static int[][] CountCodes(TableReader reader, Dataset parsed, int[] rows)

@@ -21,11 +21,28 @@ public sealed class LabelTests : IDisposable
         Assert.Contains($"column 'label': {names.Length} labels are mapped to classes 0 to {names.Length - 1}: {names[0]} is class 0", Assert.Single(data.Notes));
     }
 
+    [Fact]
+    public void LabelsThatDifferInCase_AreOneClass() =>
+        Assert.Contains(": cat is class 0, dog is class 1.", Assert.Single(Load("CAT cat dog cat").Notes));
+
     [Theory]
-    [InlineData("CAT cat dog cat", ": cat is class 0, dog is class 1.")]
-    [InlineData("cat dog cat.", "; cat and cat. look alike")]
-    [InlineData("cat dog ｃａｔ", "; cat and ｃａｔ look alike")]
-    public void LabelsThatLookMuchTheSame_AreNamed(string labels, string note) => Assert.Contains(note, Assert.Single(Load(labels).Notes));
+    [InlineData("cat.")]
+    [InlineData("ｃａｔ")]
+    public void LabelsThatLookAlike_AreRejected_UnlessTheClassesAreCounted(string other)
+    {
+        Refusal.Says($"the labels 'cat', '{other}' look alike", () => Load($"cat dog {other}"));
+        Assert.Equal(3, Load($"cat dog {other}", options: ("classes", 3)).ClassNames!.Count);
+    }
+
+    [Fact]
+    public void CategoriesThatLookAlike_AreRejected()
+    {
+        var path = _folder.Write("b.csv", "ward,label\nnorth,0\nnorth.,1\nsouth,1\n");
+
+        Refusal.Says(
+            "in column 'ward', 'north', 'north.' look alike",
+            () => Given.Task.Load(CsvSource.Kind, ("path", path), ("clients", 1), ("test_fraction", 0.0), ("categories", "auto")));
+    }
 
     [Theory]
     [InlineData("0 1 2", 3, null)]
