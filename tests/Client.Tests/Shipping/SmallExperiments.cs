@@ -19,7 +19,7 @@ internal static class SmallExperiments
         WriteSamples(folder["pictures.npz"], 1, 16, 16);
         WriteSamples(folder["games.npz"], 6);
         return [.. Catalogue.BuiltIn.Models.Select(model => model.Name).Where(name => name is not ("torchscript" or "external" or "gpt")).Select(name => Write(
-            folder, name, $"{{ source: npz, path: {name switch { "char-lstm" => "sequences", "game" => "games", _ => "pictures" }}.npz, clients: 2 }}",
+            folder, name, $"{{ source: npz, path: {name switch { "char-lstm" => "sequences", "game" => "games", _ => "pictures" }}.npz, clients: 2, normalise: false }}",
             name switch { "mlp" => "{ kind: mlp, hidden: [4] }", "subspace" => "{ kind: subspace, components: 2 }", _ => $"{{ kind: {name} }}" }))];
     }
 
