@@ -66,7 +66,7 @@ class Net(nn.Linear):
 """
 TABLE = {
     "rounds": 6,
-    "data": {"source": "csv", "path": "train.csv", "test_path": "test.csv", "clients": 4},
+    "data": {"source": "csv", "path": "train.csv", "test_path": "test.csv", "clients": 4, "normalise": False},
     "model": {"kind": "Net", "loss": "logistic"},
     "local": {"steps": 1, "batch_size": 16, "learning_rate": 0.5},
     "participation": {"kind": "full"},
