@@ -68,7 +68,7 @@ class Study:
 
 
 def study(
-    arms: Mapping[str, Union[AnyPath, Mapping[str, Any]]], *, seeds: int = 5, out: AnyPath = "study",
+    arms: Union[AnyPath, Mapping[str, Union[AnyPath, Mapping[str, Any]]]], *, seeds: int = 5, out: AnyPath = "study",
     tune: Optional[Mapping[str, Iterable[Any]]] = None, vary: Optional[Mapping[str, Iterable[Any]]] = None, measure: Optional[str] = None,
     server: Union[str, Sequence[str], None] = None, token_file: Optional[AnyPath] = None, keep_checkpoints: bool = False,
     on_round: Optional[Callable[[Dict[str, Any]], object]] = None, plug_in: Optional[AnyPath] = None, tune_seeds: int = 1,
@@ -81,13 +81,13 @@ def study(
 
     Args:
         arms: Each experiment by its name: the path of its file, or a dict of keys. Keys may be dotted, as in {"local.steps": 8}. You can pass
-            classes and functions instead of their names, as in `run`.
+            classes and functions instead of their names, as in `run`. It can also be the path of one file with the key `arms`.
         seeds: The number of seeds.
         out: The study directory. A later call trains only the runs that are missing from it, or whose code or inputs have changed.
         tune: Runs a grid search on validation data for each arm and setting first, as in {"local.learning_rate": [0.1, 0.4]}. A dict arm's
             own key `tune` replaces this grid, and a file's adds to it.
         vary: Runs a parameter sweep over one or two dotted keys, as in {"data.partition.alpha": [0.1, 1, 10]}.
-        measure: The column of metrics.csv to tune and compare by, such as "mean_node_accuracy", or a cost such as "rounds_to:0.9".
+        measure: The column of metrics.csv to tune and compare by, such as "f1_macro", or a cost such as "rounds_to:0.9".
         server: Run the experiments on this server, as in `run`. By default, they run on this machine.
         token_file: A file with the token for `server`. By default, the token is read from $STARLING_TOKEN, if that is set.
         keep_checkpoints: Keep the final checkpoint of each run, so that a later call with more `rounds` extends the runs.

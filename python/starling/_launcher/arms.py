@@ -7,7 +7,7 @@ import os
 import re
 import warnings
 from pathlib import Path
-from typing import Any, Callable, Dict, Iterable, List, Mapping
+from typing import Any, Callable, Dict, Iterable, List, Mapping, Tuple
 
 from .plug_ins import Definitions
 
@@ -17,7 +17,9 @@ SpellPath = Callable[[str], str]
 class Arms:
     """The arms of a study, each with the keys that all of them share."""
 
-    def __init__(self, arms: Mapping[str, Any], shared: Mapping[str, Any], definitions: Definitions, spell_path: SpellPath) -> None:
+    def __init__(self, arms: Any, shared: Mapping[str, Any], definitions: Definitions, spell_path: SpellPath) -> None:
+        self._file = os.fspath(arms) if isinstance(arms, (str, os.PathLike)) else None
+        arms = {} if self._file is not None else arms
         if not isinstance(arms, Mapping) or not all(isinstance(arm, (Mapping, str, os.PathLike)) for arm in arms.values()):
             raise TypeError('arms: give a dict of files or keys by name, as in {"fedavg": "fedavg.yaml", "ours": {"algorithm.name": "scaffold"}}')
         if wrong := [name for name in arms if not re.fullmatch(r"[A-Za-z0-9][\w.-]*", name, re.ASCII)]:
@@ -30,7 +32,10 @@ class Arms:
         self._spell_path = spell_path
 
     def write(self, folder: str) -> List[str]:
-        """Write the arms that are dicts to a directory, and return the paths of all arms."""
+        """Write the arms that are dicts to a directory, and return the arguments that name all arms."""
+        if self._file is not None:
+            sets, tune = self._format_keys(dict(self._shared))
+            return [self._file, *(f"--set={text}" for text in sets), *(f"--tune={text}" for text in tune)]
         return [self._write_keys(name, arm, folder) if isinstance(arm, Mapping) else self._add_file(name, arm) for name, arm in self._arms.items()]
 
     def _write_keys(self, name: str, arm: Mapping[str, Any], folder: str) -> str:
@@ -50,11 +55,14 @@ class Arms:
             raise ValueError(f"arms: {self.files[path]['name']} and {name} are both {path}; remove one of them")
         if "algorithm" in self._shared or "algorithm.name" in self._shared:
             warnings.warn(f"arm {name}: the study's shared algorithm replaces that of {path}; to keep the file's, move the key into the other arms")
-        keys: Dict[str, Any] = {**self._shared, "name": _name_experiment(name)}
-        tune = format_grid("tune", keys.pop("tune", {}), self._definitions)
-        sets = [f"{key}={json.dumps(_convert_value(key, value, self._definitions, self._spell_path))}" for key, value in keys.items()]
+        sets, tune = self._format_keys({**self._shared, "name": _name_experiment(name)})
         self.files[path] = dict(name=name, sets=sets, tune=tune)
         return path
+
+    def _format_keys(self, keys: Dict[str, Any]) -> Tuple[List[str], List[str]]:
+        tune = format_grid("tune", keys.pop("tune", {}), self._definitions)
+        sets = [f"{key}={json.dumps(_convert_value(key, value, self._definitions, self._spell_path))}" for key, value in keys.items()]
+        return sets, tune
 
 
 def format_grid(argument: str, grid: Mapping[str, Iterable[Any]], definitions: Definitions) -> List[str]:

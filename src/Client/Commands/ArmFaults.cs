@@ -19,7 +19,7 @@ internal sealed class ArmFaults(SearchedKey[] search, int arms, int settings)
         if (_found.Exists(NeedsOwnOptions))
             faults.Add(new("--vary", "", $"to give each algorithm its own options, use the form {VariedAlgorithms.Example}."));
         if (FindUnsharedKey() is { } key)
-            faults.Add(new("--vary", "", $"these algorithms need different {key} sections; give one experiment file for each arm."));
+            faults.Add(new("--vary", "", $"these algorithms need different {key} sections; list them under the key arms of the file."));
         throw InputException.From(faults);
     }
 
@@ -50,7 +50,7 @@ internal sealed class ArmFaults(SearchedKey[] search, int arms, int settings)
         var isOfAlgorithm = fault.Override is not null && fault.Override == arm.AlgorithmOverride;
         if (isOfSetting || isOfAlgorithm)
             fault = fault.MoveTo($"--vary {fault.Override}");
-        var placeNamesArm = arm.AlgorithmOverride is null ? !isOfSetting : isOfAlgorithm;
+        var placeNamesArm = arm.SharesFile ? isOfAlgorithm : !isOfSetting;
         string[] labels = [.. same.Select(one => one.Arm.Label).Distinct()];
         if (!placeNamesArm && labels.Length < arms)
             fault = fault.AddContext($"in {string.Join(", ", labels)}");

@@ -110,8 +110,9 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             return await ReportLeftRunsAsync(StudyAsync(parsed, SeedsOf(seeds), server, cancellation), parsed, server);
 
         // Load the data of several files before the first one runs, so that no fault of the last one appears hours later.
-        var recent = names.Length > 1 && server is null ? new RecentSource() : null;
-        var files = await Task.Run(() => CheckedFile.Load("run", names, sets, catalogue, recent), cancellation);
+        var areSeveral = names.Length > 1 || ExperimentFile.ListArms(names[0], sets).Length > 1;
+        var recent = areSeveral && server is null ? new RecentSource() : null;
+        var files = await Task.Run(() => CheckedFile.LoadArms("run", names, sets, catalogue, recent), cancellation);
         if (server is not null)
             await CheckAsync(files, server, cancellation);
         if (parsed.GetValue(_page) && files.Select(file => OutputOf(file).Directory).Distinct().Count() > 1)

@@ -17,6 +17,8 @@ internal static class VariedAlgorithms
             return files;
         if (varied.Length > 1)
             throw new InputException($"--vary {key.Key}: the algorithm is varied twice; put all values into one --vary.");
+        if (files.Any(one => one.IsEntry))
+            throw new InputException($"--vary {key.Key}: the file already has arms; add each algorithm there, and remove this option.");
         if (files is not [var file])
             throw new InputException($"--vary {key.Key}: each value is an arm; give only one experiment file, or remove this option.");
         ArmSource[] arms = [.. key.Values.Select(value => CreateArm(file, $"{key.Key}={value}"))];
@@ -27,7 +29,7 @@ internal static class VariedAlgorithms
             .. from same in arms.GroupBy(arm => arm.Name)
                where same.Count() > 1
                select $"--vary {key.Key}: two arms would be named {same.Key}; list it once, and vary its option with "
-                   + "--vary algorithm.OPTION=A,B, or give one experiment file for each arm.",
+                   + "--vary algorithm.OPTION=A,B, or list them under the key arms of the file.",
         ];
         return errors.Length == 0 ? arms : throw new InputException(errors);
     }

@@ -8,16 +8,20 @@ internal static class Overrides
     {
         var place = new Place($"--set {assignment}", 0) { Override = assignment };
         var equals = assignment.IndexOf('=', StringComparison.Ordinal);
-        var keys = equals < 0 ? [] : assignment[..equals].Trim().Split('.');
-        if (keys.Length is 0 or > 8 || keys.Contains(""))
+        if (equals < 0 || SplitKey(assignment[..equals]) is not { } keys)
         {
             faults.Add(place, "", "expected key=value, such as local.learning_rate=0.1");
             return root;
         }
 
         var value = YamlReader.Read(assignment[(equals + 1)..], _ => place, faults) ?? new ScalarNode(place, "", Plain: true);
-        return Put(root, keys, value);
+        return keys is [FileArms.Key] && value is ScalarNode { IsNull: false } arm
+            ? FileArms.Select(root, arm, faults)
+            : Put(root, keys, value);
     }
+
+    /// <summary>Returns the parts of a dotted key, or null if it is malformed.</summary>
+    public static string[]? SplitKey(string key) => key.Trim().Split('.') is { Length: <= 8 } keys && !keys.Contains("") ? keys : null;
 
     /// <summary>The mapping with the value at a path of keys.</summary>
     public static MapNode Put(MapNode map, ReadOnlySpan<string> keys, Node value)

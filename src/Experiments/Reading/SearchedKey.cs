@@ -43,15 +43,12 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
             ? (kind, options)
             : (LabelOf(value), []);
 
-    /// <summary>Reads the section of a file; none where it has no such section, or is no experiment file.</summary>
-    /// <param name="text">The YAML text.</param>
-    /// <param name="path">Names it in messages.</param>
+    /// <summary>Reads the section of a file; none where it has no such section.</summary>
     /// <exception cref="InputException">The section holds something else; all faults.</exception>
-    public static IReadOnlyList<SearchedKey> Read(string text, string path)
+    public static IReadOnlyList<SearchedKey> Read(MapNode root)
     {
         var faults = new ErrorList();
-        var section = (YamlReader.Read(text, line => new Place(path, (int)line), new()) as MapNode)?.Entries
-            .FirstOrDefault(entry => entry.Key == Section);
+        var section = root.Entries.FirstOrDefault(entry => entry.Key == Section);
         if (section is null or { Value: ScalarNode { IsNull: true } })
             return [];
         if (section.Value is not MapNode map)

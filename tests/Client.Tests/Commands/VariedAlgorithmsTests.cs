@@ -81,20 +81,6 @@ public sealed class VariedAlgorithmsTests : IDisposable
     }
 
     [Fact]
-    public void TheSixFiles_HaveEqualWork_AndTheServerAveragesShareAParticipation()
-    {
-        var files = Directory.GetFiles(SourceTree.Path("examples/six-algorithms"), "*.yaml");
-
-        var arms = new ArmLoader(new(files, [], [], [], 1, null), Catalogue.BuiltIn, null, new(1, default)).Load(default);
-
-        Assert.Equal(6, arms.DistinctBy(arm => arm.Experiment.Algorithm.Name).Count());
-        Assert.All(arms, arm => Assert.Equal(
-            (60, 64, 8), (arm.Experiment.Rounds, arm.Experiment.Local.Steps * arm.Experiment.Local.BatchSize ?? 0, arm.Candidates.Count)));
-        var partial = Assert.Single(arms.GroupBy(arm => arm.Experiment.Participation), same => same.Key.Kind != "full");
-        Assert.Equal(["fedau", "fedavg", "fedspeed"], partial.Select(arm => arm.Name).Order());
-    }
-
-    [Fact]
     public void TheTuneKeyOfTheFile_AppliesToTheArmsWithThatOption()
     {
         var arms = Load(Both, Write("one", "fedspeed", rest: "tune: { algorithm.rho: [0.02, 0.1] }"));
@@ -127,7 +113,7 @@ public sealed class VariedAlgorithmsTests : IDisposable
     [InlineData("would replace --set", "--vary", Both, "--set", "algorithm.name=fedau")]
     [InlineData("to give each algorithm its own options", "--vary", Both, "--set", "algorithm.mu=0.1")]
     [InlineData("topology: ", "--vary", "algorithm.name=fedavg,scaffold", "--set", "topology.kind=ring")]
-    [InlineData("need different compression sections; give one experiment file for each arm", "--vary", "algorithm.name=fedavg,econtrol")]
+    [InlineData("need different compression sections; list them under the key arms of the file", "--vary", "algorithm.name=fedavg,econtrol")]
     [InlineData("--tune algorithm.mu=1,2: algorithm.mu: not a key of fedavg", "--vary", Both, "--tune", "algorithm.mu=1,2")]
     [InlineData("{ kind: adam },{ kind: adamx }: local.optimizer.kind: 'adamx'", "--tune", "local.optimizer={ kind: adam },{ kind: adamx }")]
     [InlineData("error: --vary data.train_samples=99999: ", "--vary", "data.train_samples=100,99999")]

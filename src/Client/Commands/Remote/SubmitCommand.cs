@@ -21,7 +21,7 @@ internal sealed class SubmitCommand(Terminal terminal, Catalogue catalogue)
     private async Task<int> ExecuteAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var (names, sets) = (parsed.GetValue(_files)!, parsed.GetValue(_sets)!);
-        var files = await Task.Run(() => CheckedFile.Load("submit", names, sets, catalogue), cancellation);
+        var files = await Task.Run(() => CheckedFile.LoadArms("submit", names, sets, catalogue), cancellation);
         using var server = _server.Connect(parsed);
         await CheckedFile.CompareBuildsAsync(files, server, terminal, cancellation);
         List<string> ids = [];

@@ -60,6 +60,7 @@ internal static class SweepRules
         _ when SelectsAlgorithm(key) => "the algorithms are already the arms of the table; remove this option",
         "seed" => "every setting runs with the same seeds; use --seeds to choose their number",
         _ when key is "name" or "output" || Configuration.IsIdle(key) => "this key does not affect the result; vary another key",
+        FileArms.Key => "the entries of this key are already the arms of the table; remove this option",
         _ when Configuration.IsIn(key, SearchedKey.Section) => "a search cannot be varied; vary a key of the experiment",
         _ => null,
     };

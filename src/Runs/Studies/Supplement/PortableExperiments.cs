@@ -62,10 +62,18 @@ internal sealed partial class PortableExperiments
             root = Overrides.Apply(root, set, new());
         foreach (var key in file.Tune.Select(text => SearchedKey.Parse(text, SearchedKey.Section)))
             root = Overrides.Put(root, [SearchedKey.Section, key.Key], new ListNode(root.Place, [.. key.Values.Select(ParseValue)]));
-        var lines = root.Entries.Select(entry =>
-            $"{entry.Key}: {WriteNode(entry.Value, entry.Key == SearchedKey.Section ? "" : entry.Key, [origin])}\n");
-        Files[target] = string.Concat(lines);
+        Files[target] = string.Concat(root.Entries.Select(entry => $"{WriteEntry(entry, origin)}\n"));
         return origin;
+    }
+
+    private string WriteEntry(MapEntry entry, Origin origin)
+    {
+        if (entry is not { Key: FileArms.Key, Value: MapNode arms })
+            return $"{entry.Key}: {WriteNode(entry.Value, entry.Key == SearchedKey.Section ? "" : entry.Key, [origin])}";
+        var lines = from arm in arms.Entries
+                    let keys = ((arm.Value as MapNode)?.Entries ?? []).Select(own => WriteEntry(own, origin))
+                    select $"\n  {YamlText.Quote(arm.Key)}: {{ {string.Join(", ", keys)} }}";
+        return $"{entry.Key}:{string.Concat(lines)}";
     }
 
     // The spelling of a value is its label in the tables, so it changes only if a path must.

@@ -7,8 +7,8 @@ namespace Starling.Runs.Studies.Supplement;
 /// <param name="Vary">The values of <c>--vary</c>.</param>
 internal sealed record StudyInvocation(IReadOnlyList<InvokedFile> Files, string[] Sets, string[] Tune, string[] Vary)
 {
-    /// <summary>Whether the arms are named after the varied algorithms, and not after the files.</summary>
-    public bool VariesAlgorithm => Vary.Any(text => SweepRules.SelectsAlgorithm(SearchedKey.Parse(text, "--vary").Key));
+    /// <summary>Whether the baseline is named by its algorithm or its entry of <c>arms</c>, and not after its file.</summary>
+    public bool NamesBaseline => Files[0].HasArms || Vary.Any(text => SweepRules.SelectsAlgorithm(SearchedKey.Parse(text, "--vary").Key));
 
     /// <summary>Names the arm of a file on a command line. Files of the same name get their folders before it.</summary>
     public static string NameArm(string path, IEnumerable<string> paths)
@@ -25,4 +25,8 @@ internal sealed record StudyInvocation(IReadOnlyList<InvokedFile> Files, string[
 /// <param name="Sets">Like <c>--set</c>, for this file only.</param>
 /// <param name="Tune">Like <c>--tune</c>, for this file only.</param>
 /// <param name="IgnoredKeys">Its dotted keys that overrides rule out in the whole study.</param>
-internal sealed record InvokedFile(string Path, string? Arm, string[] Sets, string[] Tune, string[] IgnoredKeys);
+internal sealed record InvokedFile(string Path, string? Arm, string[] Sets, string[] Tune, string[] IgnoredKeys)
+{
+    /// <summary>Whether it stands for the entries of its key <c>arms</c>.</summary>
+    public bool HasArms { get; init; }
+}

@@ -11,13 +11,13 @@ internal sealed class StudySupplement
     private readonly ProjectLayout _layout = new(Environment.CurrentDirectory, PersonalTraces.Home);
     private readonly ProgramSource? _program;
     private readonly PortableExperiments? _experiments;
-    private readonly bool _variesAlgorithm;
+    private readonly bool _namesBaseline;
 
     /// <summary>Reads the experiment files, so create it before the first run.</summary>
     public StudySupplement(StudyInvocation invocation, IReadOnlyList<PlannedArm> arms)
     {
         Experiment[] experiments = [.. arms.SelectMany(arm => arm.Candidates).Select(candidate => candidate.Experiment)];
-        _variesAlgorithm = invocation.VariesAlgorithm;
+        _namesBaseline = invocation.NamesBaseline;
         _program = experiments.Select(PlugInUse.FindProgram).FirstOrDefault(program => program is not null);
 
         // Nobody else can repeat a study of external clients, and its files may name their tokens.
@@ -51,7 +51,7 @@ internal sealed class StudySupplement
     private StudyFile PlanRepetition(StudyFile study, PortableExperiments experiments)
     {
         var file = experiments.Files.Keys.First();
-        var baseline = _variesAlgorithm ? study.Baseline : StudyInvocation.NameArm(file, experiments.Files.Keys);
+        var baseline = _namesBaseline ? study.Baseline : StudyInvocation.NameArm(file, experiments.Files.Keys);
         var arm = new StudyArm(baseline, Path.GetFileName(file), []) { Setting = study.Varied?.ToDictionary(key => key, _ => "") };
         return study with { Baseline = baseline, Arms = [arm] };
     }

@@ -14,7 +14,7 @@ public sealed class SchemaTests
         var schema = JsonNode.Parse(ExperimentJsonSchema.Write())!;
 
         Assert.Equal("https://json-schema.org/draft/2020-12/schema", (string?)schema["$schema"]);
-        Assert.Equal(["rounds", "data", "model", "local", "algorithm"], schema["required"]!.AsArray().Select(n => (string)n!));
+        Assert.Equal(["rounds", "data", "model", "local", "algorithm"], schema["else"]!["required"]!.AsArray().Select(n => (string)n!));
         var local = schema["properties"]!["local"]!["properties"]!;
         Assert.Equal(1.0, (double)local["learning_rate_decay"]!["default"]!);
         Assert.Equal(0.0, (double)local["learning_rate"]!["exclusiveMinimum"]!);
