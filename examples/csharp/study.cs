@@ -7,7 +7,7 @@ using static TorchSharp.torch;
 var catalogue = Catalogue.BuiltIn.AddModel("net", task =>
     nn.Sequential(nn.Flatten(), nn.Linear(64, 32), nn.ReLU(), nn.Linear(32, task.Outputs)));
 
-var rows = await catalogue.StudyAsync(["gossip.yaml"], seeds: 5, measure: "mean_node_accuracy", vary: new()
+var rows = await catalogue.StudyAsync(["gossip.yaml"], seeds: 5, vary: new()
 {
     ["algorithm.name"] = ["dfedavg", "dfedsam"],
     ["topology.kind"] = ["ring", "complete"],

@@ -39,9 +39,11 @@ def test_the_example_runs_and_adds_a_seed_after_a_restart(folder, execute):
     first = execute(nbformat.reads(text, 4))
     second = execute(nbformat.reads(text.replace("seeds=2", "seeds=3"), 4))
 
-    assert "done: 32/32 runs (16 tuning, 16 trained)" in join_printed(first)
-    assert "done: 40/40 runs (32 kept, 8 trained)" in join_printed(second)
-    assert len(list(folder.rglob("manifest.json"))) == 40
+    trials = len(list(folder.glob("runs/topology/tuning/*/*/manifest.json")))
+    assert trials > 16
+    assert f"done: {trials + 16}/{trials + 16} runs ({trials} tuning, 16 trained)" in join_printed(first)
+    assert f"done: {trials + 24}/{trials + 24} runs ({trials + 16} kept, 8 trained)" in join_printed(second)
+    assert len(list(folder.rglob("manifest.json"))) == trials + 24
     partition, study, run = [output.data["text/html"] for output in second if output.output_type == "execute_result"]
     assert "class_9" in partition
     assert ">heavy</td>" in study and "data:image/svg+xml" in study

@@ -90,7 +90,7 @@ def test_arms_are_files_or_dotted_keys_and_history_labels_their_rounds(folder, c
     np.savez("files/start.npz", params=np.zeros(650, "f"))
     (folder / "files/ours.yaml").write_text(json.dumps({**KEYS, "model": {"kind": "linear", "init": {"path": "start.npz"}}}))
     arms = {"theirs": folder / "files/ours.yaml", "ours": {"model.kind": "linear", "algorithm.name": "scaffold", "local.steps": 3}}
-    shared = dict(rounds=2, data=KEYS["data"], local=KEYS["local"], tune={"local.learning_rate": [1e-9, 0.5]})
+    shared = dict(rounds=2, data=KEYS["data"], local={**KEYS["local"], "learning_rate": 0.5}, tune={"local.clip_norm": [1e-9, 100]})
     seen = []
 
     study = starling.study(arms, seeds=2, vary={"data.partition.alpha": [10, 0.5]}, on_round=seen.append, **shared)
@@ -102,7 +102,7 @@ def test_arms_are_files_or_dotted_keys_and_history_labels_their_rounds(folder, c
     for (arm, alpha), (_, run) in study.runs.items():
         assert run.config["local"]["steps"] == {"theirs": 1, "ours": 3}[arm]
         assert (run.config["name"], run.config["data"]["partition"]["alpha"]) == (arm, alpha)
-        assert run.config["local"]["learning_rate"] == 0.5
+        assert run.config["local"]["clip_norm"] == 100
         rows = (history["arm"] == arm) & (history["data.partition.alpha"] == alpha) & (history["seed"] == 1)
         assert np.array_equal(history["test_loss"][rows], run["test_loss"])
         assert all(dict(arm=arm, setting={"data.partition.alpha": alpha}, seed=1, **values) in seen for values in list_rounds(run))
@@ -203,6 +203,6 @@ def test_the_progress_of_a_study_has_its_phase_counts_and_time_left(monkeypatch,
     monkeypatch.setattr(StudyProgress, "_is_due", lambda self: True)
     progress = StudyProgress(None)
     progress.show('{"event": "planned", "runs": 9, "message": "9 runs"}')
-    progress.show('{"event": "finished", "is_reused": true, "is_trial": true}')
+    progress.show('{"event": "finished", "is_reused": true, "is_trial": true, "runs": 10}')
     progress.show('{"event": "progress", "is_tuning": true, "fraction": 0.2, "time_left": "3 s"}')
-    assert "tuning: 1/9 runs (1 kept), about 3 s left" in capsys.readouterr().err
+    assert "tuning: 1/10 runs (1 kept), about 3 s left" in capsys.readouterr().err

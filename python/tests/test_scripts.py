@@ -79,7 +79,7 @@ def test_a_cost_is_tuned_over_several_seeds_and_compared_as_a_ratio(folder):
         "rounds": 8, "data": {"source": "digits", "clients": 2}, "model": {"kind": "linear"}, "algorithm": {"name": "fedavg"},
         "local": {"steps": 1, "batch_size": "full", "learning_rate": 0.5},
     }
-    arms = {"slow": {}, "fast": {"local.steps": 4, "tune": {"local.learning_rate": [0.001, 0.5]}}}
+    arms = {"slow": {}, "fast": {"local.steps": 4, "tune": {"local.clip_norm": [0.001, 100]}}}
     study = package.study(arms, seeds=1, measure="rounds_to:0.5", tune_seeds=2, **keys)
 
     slow, fast = (1 + np.argmax(run["test_accuracy"] >= 0.5) for run, in study.runs.values())
@@ -100,3 +100,12 @@ def test_a_sweep_has_a_row_and_runs_for_each_value(folder):
     assert [row["result"] for row in sweep.table] == pytest.approx([run["mean_node_accuracy"][-1] for run, in sweep.runs.values()])
     with pytest.raises(TypeError, match="vary: give a list"):
         package.study({"nodes": {}}, vary={"rounds": 3}, **keys)
+
+
+def test_a_study_takes_one_file_with_arms(folder):
+    arms = {"short": {"local.steps": 1}, "long": {"local.steps": 4, "rounds": 9}}
+    (folder / "arms.yaml").write_text(json.dumps({**DIGITS, "arms": arms}))
+
+    study = package.study("arms.yaml", seeds=1, rounds=2, model={"kind": "linear"})
+
+    assert {name: len(runs[0]["round"]) for name, runs in study.runs.items()} == {"short": 2, "long": 2}

@@ -1,6 +1,6 @@
 namespace Starling.Experiments;
 
-/// <summary>Sets those keys of an experiment whose defaults are derived or have changed.</summary>
+/// <summary>Sets those keys of an experiment whose defaults are derived or have changed, or whose tuning grid can grow.</summary>
 internal static class ExperimentKeys
 {
     /// <summary>Whether the experiment has the earlier default of a dotted key.</summary>
@@ -27,6 +27,7 @@ internal static class ExperimentKeys
                 experiment.With("data.normalise", (experiment.Data.Normalise ?? Normalisation.Computed).With(name, value)),
             ["data", var name] => experiment with { Data = experiment.Data with { Options = experiment.Data.Options.With(name, value) } },
             ["evaluation", "objective"] => experiment with { Evaluation = experiment.Evaluation with { Objective = (string)value! } },
+            ["local", "learning_rate"] => experiment with { Local = local with { LearningRate = (double)value! } },
             ["local", "optimizer", var name] => experiment with { Local = local with { Optimizer = local.Optimizer!.With(name, value) } },
             ["local", "schedule", var name] => experiment with { Local = local with { Schedule = local.Schedule!.With(name, value) } },
             ["model", var name] => experiment with

@@ -1,3 +1,5 @@
+using Starling.Runs.Studies.Records;
+
 namespace Starling.Client.Tests;
 
 /// <summary>What the commands make of runs and studies of earlier versions in tests/stored, which never change.</summary>
@@ -111,13 +113,11 @@ public sealed class EarlierRunsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("f680bdb3", "--tune local.learning_rate=0.1,0.3")]
     [InlineData("4fb2eeac", "--vary data.partition.alpha=0.5,5 --measure test_loss")]
-    [InlineData("dadfd328", "--vary topology.kind=ring,complete")]
+    [InlineData("dadfd328", "--vary topology.kind=ring,complete", "test_accuracy")]
     [InlineData("4f601473", SweepOfFormat6)]
-    [InlineData("7d30e77a", "--tune local.learning_rate=0.02,0.2 --measure auc --keep-checkpoints")]
     [InlineData("5864ecd0", "--vary local.partial_work.probability=0,0.9 --keep-checkpoints")]
-    public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne(string version, string options)
+    public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne(string version, string options, string? earlierMeasure = null)
     {
         var stored = StoredData.Locate($"{version}");
         var study = _folder.Copy($"{stored}/studies/interrupted", "study");
@@ -128,9 +128,33 @@ public sealed class EarlierRunsTests : IDisposable
             ["run", $"{stored}/experiments/arm-a.yaml", $"{stored}/experiments/arm-b.yaml", "--seeds", "2", "--out", study, .. options.Split(' ')]);
 
         Assert.True(code == ExitCode.Done, error);
-        AssertHasStoredColumns($"{stored}/studies/finished/table.csv", $"{study}/table.csv");
+        var tables = earlierMeasure is null ? study : _folder["earlier"];
+        if (earlierMeasure is not null)
+            await Captured.RunAsync("compare", study, "--measure", earlierMeasure, "--out", tables);
+        AssertHasStoredColumns($"{stored}/studies/finished/table.csv", $"{tables}/table.csv");
         Assert.All(runs, manifest => Assert.Equal("complete", Manifest.Read(manifest).Status));
         Assert.Equal(hadFloat32, runs.Select(manifest => Manifest.Read(manifest).HasFloat32Metrics));
+    }
+
+    [Theory]
+    [InlineData("f680bdb3", "--tune local.learning_rate=0.1,0.3")]
+    [InlineData("7d30e77a", "--tune local.learning_rate=0.02,0.2 --measure auc --keep-checkpoints")]
+    public async Task InterruptedTuning_EndsWithTheTrialsOfTheFinishedOne_AndWidensItsGrid(string version, string options)
+    {
+        var stored = StoredData.Locate($"{version}");
+        var study = _folder.Copy($"{stored}/studies/interrupted", "study");
+        var runs = Directory.GetFiles(study, "manifest.json", SearchOption.AllDirectories);
+
+        var (code, _, error) = await Captured.RunAsync(
+            ["run", $"{stored}/experiments/arm-a.yaml", $"{stored}/experiments/arm-b.yaml", "--seeds", "2", "--out", study, .. options.Split(' ')]);
+
+        Assert.True(code == ExitCode.Done, error);
+        var (before, after) = (StudyFile.Read($"{stored}/studies/finished")!.Arms, StudyFile.Read(study)!.Arms);
+        Assert.Equal(before.SelectMany(ListScores), after.SelectMany(ListScores));
+        Assert.All(after, arm => Assert.Contains(arm.Search!.Tried, trial => trial.IsAdded));
+        Assert.All(runs, manifest => Assert.True(File.Exists(manifest), manifest));
+
+        static IEnumerable<double?> ListScores(StudyArm arm) => arm.Search!.Listed.Select(trial => trial.Result);
     }
 
     [Slow]

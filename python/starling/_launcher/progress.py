@@ -94,6 +94,8 @@ class StudyProgress(_Display):
             left = f", about {event['time_left']} left" if event["time_left"] else ""
             self._draw(event["fraction"], f"{phase}: {self._describe_runs()}{left}")
         elif kind == "finished":
+            # Tuning can add runs.
+            self._total = event["runs"]
             self._ended[_classify_run(event)] += 1
             if sum(self._ended.values()) == self._total:
                 self._draw(1, f"done: {self._describe_runs()}")

@@ -41,7 +41,7 @@ internal sealed class ComparedDirectories
     {
         if (!AreSeveralStudies || _studies.Select(study => study.Measure).Distinct().ToArray() is not [var shared])
             return null;
-        return shared == Measure.FirstInCommon(_studiedRuns)?.Name ? null : shared;
+        return shared == ScoredMeasure.Choose(_studiedRuns)?.Name ? null : shared;
     }
 
     /// <summary>Returns the keys that several studies all vary, or none if they vary different ones.</summary>

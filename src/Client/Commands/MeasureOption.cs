@@ -7,7 +7,7 @@ internal sealed class MeasureOption : Option<string?>
     public MeasureOption(string purpose)
         : base("--measure")
     {
-        Description = $"{purpose}, such as mean_node_accuracy. For your own metric, add :max or :min. For the cost of reaching a target, "
+        Description = $"{purpose}, such as f1_macro. For your own metric, add :max or :min. For the cost of reaching a target, "
             + "write rounds_to:0.9 or bytes_to:train_loss=0.05.";
         HelpName = "COLUMN";
     }

@@ -147,7 +147,7 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
         void ReportEnd(StudyStep step)
         {
             var run = step.Run;
-            var line = new { Event = "finished", run.Arm, run.Experiment.Seed, step.IsTrial, step.IsReused };
+            var line = new { Event = "finished", run.Arm, run.Experiment.Seed, step.IsTrial, step.IsReused, study.Runs };
             if (IsJson)
                 JsonLines.Write(terminal, With(run.Setting, line));
             else

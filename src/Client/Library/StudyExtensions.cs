@@ -16,13 +16,13 @@ public static class StudyExtensions
     /// <c>"{ kind: ring }"</c>.
     /// </remarks>
     /// <param name="catalogue">The components that the files can name.</param>
-    /// <param name="files">The experiment files, the baseline first.</param>
+    /// <param name="files">The experiment files, the baseline first. A file with the key <c>arms</c> gives several arms.</param>
     /// <param name="seeds">The number of seeds, from 1 to 1,000.</param>
     /// <param name="vary">Up to two dotted keys with their values. With <c>algorithm.name</c> besides, each name is an arm.</param>
     /// <param name="folder">The study's directory.</param>
     /// <param name="set">Overrides for all files, such as <c>["rounds=50"]</c>.</param>
     /// <param name="tune">The hyperparameters to tune for each arm, with their candidates.</param>
-    /// <param name="measure">As <c>--measure</c>, such as <c>rounds_to:0.9</c>. The default is the test accuracy, or else a loss.</param>
+    /// <param name="measure">As <c>--measure</c>, such as <c>rounds_to:0.9</c>. The default is an accuracy, or else a loss.</param>
     /// <param name="server">The gRPC address of a server that trains the runs. The default, null, trains in this process.</param>
     /// <param name="token">The server's authentication token. The default, null, uses <c>STARLING_TOKEN</c> if it is set.</param>
     /// <param name="tuneSeeds">The number of seeds over which each candidate is averaged.</param>

@@ -122,6 +122,9 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
             "data.path: the model trains on files whose names mark them as test or validation files"),
         CreateReading("copied-rows", EarlierReading.WithCopies,
             "data: the held-out samples include copies of training samples, so their metrics are too good"),
+        new("node-stop",
+            "evaluation.stop_at_accuracy: the run stops at the accuracy of the averaged model, which no node holds",
+            setup => setup is { IsGossip: true, Experiment.Evaluation.StopAtAccuracy: not null }) { KeptAs = EarlierReading.AveragedStop },
     ];
 
     /// <summary>The reading by which a resumed run keeps the fault. With none, it continues by today's rule.</summary>

@@ -136,7 +136,7 @@ internal static class LearningObservations
     /// <summary>More rounds would help.</summary>
     public static Observation StillImproves { get; } = new("still_improves", run =>
     {
-        if (run.Records.Count == 0 || !run.IsComplete || run.Records[^1].TestAccuracy >= run.Experiment.Evaluation.StopAtAccuracy
+        if (run.Records.Count == 0 || !run.IsComplete || RoundEvaluation.ReachesStop(run.Experiment, run.Records[^1])
             || HasFallen.In(run) is not null || run.Inspection is { UntrainedShare: >= Jump })
             return null;
 

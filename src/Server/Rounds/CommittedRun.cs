@@ -150,7 +150,8 @@ internal sealed class CommittedRun
 
     // The accuracy of only some sites does not end the run.
     private bool IsLast(RoundRecord record, SiteResult[]? results) => _evaluation.IsLast(record)
-        && (_evaluation.IsLast(record with { TestAccuracy = null }) || !PartialEvaluations.PreventStop(Setup, Commits, results));
+        && (_evaluation.IsLast(record with { TestAccuracy = null, MeanNodeAccuracy = null })
+            || !PartialEvaluations.PreventStop(Setup, Commits, results));
 
     private void Restore(IReadOnlyList<Commit> commits)
     {

@@ -48,10 +48,14 @@ internal static class FilePartition
         foreach (var sample in held.SelectMany(list => list))
             uses[sample]++;
         var repeated = uses.Count(count => count > 1);
-        var note = $"data.partition: {Path.GetFileName(path)} leaves {uses.AsSpan().Count(0)} of {samples} training samples unused";
+        var unused = uses.AsSpan().Count(0);
+        List<string> facts = [];
+        if (unused > 0)
+            facts.Add($"leaves {unused} of {samples} training samples unused");
         if (repeated > 0)
-            note += $", and lists {repeated} more than once";
-        return ClientPartition.FromFile(held, isShared: repeated > 0, $"{note}.{remarks}");
+            facts.Add(unused > 0 ? $"lists {repeated} more than once" : $"lists {repeated} of {samples} training samples more than once");
+        var note = facts.Count == 0 ? remarks : $" {Path.GetFileName(path)} {string.Join(", and ", facts)}.{remarks}";
+        return ClientPartition.FromFile(held, isShared: repeated > 0, note == "" ? [] : [$"data.partition:{note}"]);
     }
 
     // Where no number of clients is given, it is one more than the largest in the file.

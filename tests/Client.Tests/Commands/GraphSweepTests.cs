@@ -22,18 +22,16 @@ public sealed class GraphSweepTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task AValueOfTheFirstKey_GivesEachTableItsOwnBaseline()
+    public async Task EachTableHasItsOwnBaseline_UnlessBothValuesAreNamed()
     {
         var output = await SweepAsync(
             "--vary", "topology.kind=ring,grid,torus", "--vary", "data.partition={ kind: pathological, classes_per_client: 1 },{ kind: iid }");
 
-        var within = await RunAsync("compare", Study, "--baseline", "ring", "--out", _folder["within"]);
+        var across = await RunAsync("compare", Study, "--baseline", "ring, pathological (classes_per_client 1)", "--out", _folder["across"]);
 
-        Assert.Equal(2, output.Split("vs baseline").Length - 1);
-        Assert.Contains("use `starling compare DIR --baseline ring`", File.ReadAllText(_folder["sweep/table.md"]).Replace("\\", ""));
-        Assert.Equal(2, within.Split("vs ring  ").Length - 1);
-        Assert.DoesNotContain("--baseline", within);
-        var rows = ReadRows("within/table.csv");
+        Assert.Equal(2, output.Split("vs topology ring  ").Length - 1);
+        Assert.Equal(2, across.Split("vs baseline").Length - 1);
+        var rows = ReadRows("sweep/table.csv");
         foreach (var block in rows.GroupBy(row => row["data.partition"]))
         {
             var ring = block.Single(row => row["topology.kind"] == "ring");

@@ -12,7 +12,7 @@ public sealed class GrowingStudyTests : IDisposable
         parallelism: 1
         data: { source: digits, clients: 2 }
         model: { kind: linear }
-        local: { steps: 2, batch_size: 32, learning_rate: 0.1 }
+        local: { steps: 2, batch_size: 32, learning_rate: 1 }
         algorithm: { name: fedavg }
         """);
 
@@ -33,7 +33,7 @@ public sealed class GrowingStudyTests : IDisposable
         var (_, text, _) = await TuneAsync(rates);
 
         Assert.Contains("5 runs: 2 kept, 1 to train, 2 to decide after tuning", text);
-        Assert.Contains("a, tuning learning_rate 0.1 (reused)", text);
+        Assert.Contains("a, tuning clip_norm 0.1 (reused)", text);
         Assert.Equal(4 + trained, Directory.GetFiles(Folder, "manifest.json", SearchOption.AllDirectories).Length);
     }
 
@@ -46,7 +46,7 @@ public sealed class GrowingStudyTests : IDisposable
         var (_, _, changed) = await TuneAsync("0.1,0.2,0.4", "--set", "local.steps=3");
         var (_, _, shorter) = await TuneAsync("0.1,0.2,0.4", "--set", "rounds=1");
 
-        Assert.Contains("candidate learning_rate 0.1, which cannot be removed", narrower);
+        Assert.Contains("candidate clip_norm 0.1, which cannot be removed", narrower);
         Assert.Contains("local.steps: 2 (now 3)", changed);
         Assert.Contains("can only be increased", shorter);
     }
@@ -57,7 +57,7 @@ public sealed class GrowingStudyTests : IDisposable
         await TuneAsync("0.1,0.2");
         var (_, before, _) = await Captured.RunAsync("compare", Folder);
         using var stop = new CancellationTokenSource();
-        var request = new StudyRequest([_folder["a.yaml"]], [], ["local.learning_rate=0.1,0.2,0.4"], [], 3, null);
+        var request = new StudyRequest([_folder["a.yaml"]], [], ["local.clip_norm=0.1,0.2,0.4"], [], 3, null);
         var arms = new ArmLoader(request, Catalogue.BuiltIn, StudyFile.Read(Folder), new(3, stop.Token)).Load(stop.Token);
         var study = new Starling.Runs.Studies.Execution.Study(Folder, arms, 3);
         study.Forecast(stop.Token);
@@ -75,5 +75,5 @@ public sealed class GrowingStudyTests : IDisposable
     private void EditPlan(Func<StudyFile, StudyFile> edit) => edit(StudyFile.Read(Folder)!).Write(Folder);
 
     private async Task<(int, string, string)> TuneAsync(string rates, params string[] options) => await Captured.RunAsync(
-        ["run", _folder["a.yaml"], "--seeds", "2", "--tune", $"local.learning_rate={rates}", "--out", Folder, .. options]);
+        ["run", _folder["a.yaml"], "--seeds", "2", "--tune", $"local.clip_norm={rates}", "--out", Folder, .. options]);
 }

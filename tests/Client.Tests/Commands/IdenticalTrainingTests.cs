@@ -42,10 +42,10 @@ public sealed class IdenticalTrainingTests : IDisposable
     [Fact]
     public async Task AnIdleKeyInAGrid_LeavesTheAdviceOnTheOtherKey()
     {
-        var screen = await RunStudyAsync("--tune local.clip_norm=50,100 --tune local.learning_rate=0.001,0.2");
+        var screen = await RunStudyAsync("--tune local.clip_norm=50,100 --tune local.steps=1,5");
 
         Assert.Equal(2, screen.Split(Same).Length);
-        Assert.Contains("the best local.learning_rate, 0.2, is the largest value tried", screen);
+        Assert.Contains("the best local.steps, 5, is the largest value tried", screen);
         Assert.DoesNotContain("the best local.clip_norm", screen);
     }
 

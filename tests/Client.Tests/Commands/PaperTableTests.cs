@@ -67,14 +67,15 @@ public sealed class PaperTableTests : IDisposable
     [Fact]
     public async Task SeveralSweeps_KeepTheDefaultMetric_AndPrintTheCommandForTheirOwn()
     {
-        await RunAsync($"run @base.yaml --seeds 1 {Sweep} --out @a");
-        await RunAsync($"run @ours.yaml --seeds 1 {Sweep} --out @b");
-        await RunAsync($"run @base.yaml @ours.yaml --seeds 1 {Sweep} --out @both");
+        const string Averaged = "--vary topology.kind=ring,complete --measure test_accuracy";
+        await RunAsync($"run @base.yaml --seeds 1 {Averaged} --out @a");
+        await RunAsync($"run @ours.yaml --seeds 1 {Averaged} --out @b");
+        await RunAsync($"run @base.yaml @ours.yaml --seeds 1 {Averaged} --out @both");
         var stored = Read("a/table.csv");
 
         var plain = await RunAsync("compare @a @b --json --out @paper");
         Assert.Contains("best_test_accuracy", plain.Out);
-        Assert.Contains(",test_accuracy,", Read("paper/table.csv"));
+        Assert.Contains(",mean_node_accuracy,", Read("paper/table.csv"));
         var advised = await RunAsync(plain.Error.Split("run: starling ")[1].Trim());
         await RunAsync("compare @a @b --out @a");
 

@@ -64,7 +64,7 @@ public sealed class ReportedResultTests : IDisposable
         var study = await RunAsync(Write("good", "fedavg"), stuck, "--seeds", "1");
         var single = await RunAsync(stuck);
 
-        Assert.Contains("warning: stuck, seed 1: The test accuracy has been at chance level", study);
+        Assert.DoesNotContain("Consider stopping", study);
         Assert.Contains("stuck learned nothing in 1 of 1 run", study);
         Assert.DoesNotMatch("good learned nothing|warning: good", study);
         Assert.Matches("round 5/8.*\nwarning: .* at chance level since round 1.*\nround 6/8.*\nround 7/8", single);

@@ -66,7 +66,7 @@ public sealed class StudyCallTests : IDisposable
 
         var rows = await Catalogue.BuiltIn.StudyAsync(
             Files, seeds: 1, new() { ["model.hidden"] = [new[] { 3, 2 }, new[] { 3 }], ["model.bias"] = [true, false] }, _folder["call"],
-            set: ["data.partition.kind=iid"], tune: new() { ["local.learning_rate"] = [1e-7, 0.3f] }, report: notes.Add);
+            set: ["data.partition.kind=iid"], tune: new() { ["local.clip_norm"] = [1e-7, 0.3f] }, report: notes.Add);
 
         Assert.Equal(["[3, 2] true", "[3, 2] false", "[3] true", "[3] false"], rows.Select(row => string.Join(' ', row.Setting.Values)));
         Assert.Equal(9, File.ReadLines(_folder["call/tuning.csv"]).Count());

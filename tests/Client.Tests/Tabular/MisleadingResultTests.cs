@@ -85,7 +85,7 @@ public sealed class MisleadingResultTests : TableWorkspace
     }
 
     [Fact]
-    public async Task WithARareClass_ARunCountsItsSamples_AndAStudyAdvisesTheBalancedAccuracy()
+    public async Task WithARareClass_ARunCountsItsSamples_AndAStudyScoresTheBalancedAccuracy()
     {
         // Only 4 of the 20 rare test samples differ from the others.
         WriteTable("x,label", 200, i => $"{(i < 20 ? 5 : 0) + Draw(i)},{(i < 20 ? 1 : 0)}");
@@ -95,8 +95,8 @@ public sealed class MisleadingResultTests : TableWorkspace
         var table = await Succeed("run", Folder["table.yaml"], "--seeds", "1", "--out", Folder["study"]);
 
         Assert.Contains("finds 4 of 20 samples of class 1.", run.Observations[0]);
-        Assert.Contains("One class dominates", table);
-        Assert.Contains("One class dominates", await Succeed("run", Folder["table.yaml"], "--seeds", "1", "--vary", "local.steps=1,2", "--out", Folder["sweep"]));
+        Assert.Contains("Balanced accuracy in %", table);
+        Assert.Contains("Balanced accuracy in %", await Succeed("run", Folder["table.yaml"], "--seeds", "1", "--vary", "local.steps=1,2", "--out", Folder["sweep"]));
         Assert.DoesNotContain("dominates", await Succeed("compare", Folder["study"], "--measure", "test_accuracy"));
     }
 

@@ -53,7 +53,7 @@ public sealed class RareClassTests : TableWorkspace
 
         var runs = Directory.GetFiles(Folder["study"], "manifest.json", SearchOption.AllDirectories).Order().Select(Path.GetDirectoryName);
         var table = await Succeed(["compare", .. runs!]);
-        Assert.Matches(@"other metrics +balanced accuracy\n─+\ntable +50.0 ± 0.0\nweighted +[7-9]\d\.\d ± [\d.]+\n", table);
+        Assert.Matches(@"^ +balanced accuracy .*\n─+\ntable +50.0 ± 0.0 .*\nweighted +[7-9]\d\.\d ± [\d.]+ ", table);
         await Succeed("verify", Folder["study"]);
     }
 

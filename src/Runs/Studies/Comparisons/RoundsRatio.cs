@@ -6,7 +6,7 @@ internal static class RoundsRatio
     /// <summary>Returns the accuracy at which all arms stop, if there is one and it is the compared metric.</summary>
     public static double? FindCommonStop(IEnumerable<Arm> arms, Measure measure, ComparisonOptions options)
     {
-        if (measure != Measure.Accuracy)
+        if (!measure.IsPlainAccuracy)
             return null;
         var stops = arms.Select(arm => Setting.NumberOf(Configuration.ValueOf("evaluation.stop_at_accuracy", arm.Keys)));
         return stops.Distinct().ToArray() is [var only] ? only : null;

@@ -47,13 +47,13 @@ internal static class ArmChanges
             return false;
 
         // Candidates that have been in no table may go again. Earlier versions stored only one hash for the whole grid.
-        Candidate[] tried = [.. search.Tried.Select(trial => arm.Candidates.First(one => one.HasValuesOf(trial)))];
+        Candidate[] tried = [.. search.Listed.Select(trial => arm.Candidates.First(one => one.HasValuesOf(trial)))];
         return Array.TrueForAll(tried, one => planned.Contains(StudyRules.HashOf(one))) || StudyRules.HashOf(tried) == before.Experiment;
     }
 
     private static Setting[] ListRemovedValues(PlannedArm arm, StudyArm before) =>
     [
-        .. from trial in before.Search?.Tried ?? []
+        .. from trial in before.Search?.Listed ?? []
            where !arm.Candidates.Any(one => one.HasValuesOf(trial))
            select new Setting(trial.Values),
     ];

@@ -258,8 +258,6 @@ internal sealed class StudyRunner
 
     private sealed class Counter(StudyRunner runner, PlannedRun run) : IRemoteRunObserver
     {
-        private ChanceLevel? _chance;
-
         public int Rounds { get; private set; }
 
         public string? Folder { get; private set; }
@@ -270,12 +268,15 @@ internal sealed class StudyRunner
 
         public void ReportLocation(string location) => Location = location;
 
-        public void ReportDivergence(string message) => Warn(message);
+        public void ReportDivergence(string message)
+        {
+            lock (runner._lock)
+                runner.Warn?.Invoke($"{run.Label}: {message}");
+        }
 
         public void Started(RunSetup setup, string directory, int roundsDone)
         {
             (Folder, Rounds) = (directory, roundsDone);
-            _chance = new(ChanceLevel.FindAccuracy(setup), setup.Experiment.Rounds, ChanceLevel.FindRemedy(setup));
             Interlocked.Add(ref runner._roundsDone, roundsDone);
         }
 
@@ -289,19 +290,10 @@ internal sealed class StudyRunner
                 lock (runner._lock)
                     report(run, record);
             }
-
-            if (_chance?.CheckRound(record) is { } warning)
-                Warn(warning);
         }
 
         public void Observed(IReadOnlyList<string> observations)
         {
-        }
-
-        private void Warn(string warning)
-        {
-            lock (runner._lock)
-                runner.Warn?.Invoke($"{run.Label}: {warning}");
         }
     }
 }

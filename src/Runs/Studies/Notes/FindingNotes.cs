@@ -66,7 +66,7 @@ internal static partial class FindingNotes
 
     private static IEnumerable<StudyNote> DescribeImbalance(ArmComparison comparison, ArmRun[] runs)
     {
-        if (comparison.Options.HasSelectedMeasure || comparison.Measure != Measure.Accuracy)
+        if (comparison.Options.HasSelectedMeasure || !comparison.Measure.IsPlainAccuracy)
             yield break;
         var complete = runs.Select(one => one.Run).Where(run => !run.IsDiverged).ToArray();
         if (!complete.Any(run => run.Manifest.HasDominantClass) || !complete.All(run => run.Evaluated.Contains(ClassBalance.Column)))

@@ -12,7 +12,6 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
         .. UnscoredRounds.Collect(sweep.Comparisons, numbers),
         .. FindingNotes.Collect(sweep.Comparisons),
         .. IdenticalTraining.CompareSettings(sweep),
-        .. StudyNote.RankAll(NoteRank.Confounded, DescribeCommonBaseline()),
         .. StudyNote.RankAll(NoteRank.Detail, DescribeUnusedKeys()),
         .. StudyNote.RankAll(NoteRank.Confounded, DescribeUnequalRounds()),
         .. OfSettings(),
@@ -47,18 +46,6 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
         from comparison in sweep.Scored
         group comparison.Arms[0].Setting by comparison.Most into settings
         select $"{NumberFormat.Count(settings.Key)} {NameSettings([.. settings])}");
-
-    private IEnumerable<string> DescribeCommonBaseline()
-    {
-        if (!sweep.ComparesAcrossBlocks)
-            yield break;
-        var baseline = sweep.Results.First(result => result.Row.IsBaseline).Arm;
-        var value = baseline.Setting.Labels[0];
-        var isPlain = value.All(letter => char.IsLetterOrDigit(letter) || "/._-+".Contains(letter));
-        var option = isPlain ? $"--baseline {value}" : $"--baseline \"{value}\"";
-        var remedy = baseline.Origin is null ? $"add `{option}`" : $"use `starling compare DIR {option}`";
-        yield return $"The baseline of all tables is {sweep.BaselineTitle}. To compare within each table, {remedy}.";
-    }
 
     private IEnumerable<string> DescribeUnequalRounds()
     {

@@ -6,12 +6,15 @@ internal sealed record Goal(Budget Cost, Measure Metric, double Target)
 {
     private const string Separator = "_to:";
 
+    /// <summary>Whether the user has named the metric. Otherwise it is the accuracy of the models that are used.</summary>
+    public bool NamesColumn { get; init; } = !Metric.IsPlainAccuracy;
+
     /// <summary>The text that <see cref="Parse"/> reads.</summary>
     public string Name
     {
         get
         {
-            var column = Metric == Measure.Accuracy ? "" : $"{Metric.Name}=";
+            var column = NamesColumn ? $"{Metric.Name}=" : "";
             return string.Create(CultureInfo.InvariantCulture, $"{NameCost(Cost)}{Separator}{column}{Target:g}");
         }
     }
@@ -36,7 +39,7 @@ internal sealed record Goal(Budget Cost, Measure Metric, double Target)
             throw new InputException($"--measure {text}: the target must be a number, as in {name}_to:0.9 or {name}_to:train_loss=0.05.");
         if (metric.TargetError(target) is { } error)
             throw new InputException($"--measure {text}: {error}");
-        return new(cost, metric, target);
+        return new(cost, metric, target) { NamesColumn = parts.Length == 2 };
     }
 
     public Measure ToMeasure()
@@ -47,14 +50,14 @@ internal sealed record Goal(Budget Cost, Measure Metric, double Target)
     }
 
     /// <summary>Whether an experiment's <c>stop_at_accuracy</c> cannot end a run before the target.</summary>
-    public bool AllowsStop(Experiment experiment) => Metric == Measure.Accuracy && experiment.Evaluation.StopAtAccuracy >= Target;
+    public bool AllowsStop(Experiment experiment) => Metric.IsPlainAccuracy && experiment.Evaluation.StopAtAccuracy >= Target;
 
     /// <summary>Returns why an experiment that records the metric cannot be scored, or null.</summary>
     public string? FindError(string file, RunSetup setup)
     {
         if (Cost == Budget.Seconds && setup is { Time: null, NewExchanges: null, HasRealTime: false })
             return $"--measure {Name}: {file} has no simulated time; add a devices section to every experiment.";
-        if (Metric == Measure.Accuracy && setup.Experiment.Evaluation.StopAtAccuracy < Target)
+        if (Metric.IsPlainAccuracy && setup.Experiment.Evaluation.StopAtAccuracy < Target)
             return $"--measure {Name}: {file} stops at a lower accuracy; add --set evaluation.stop_at_accuracy=null.";
         return null;
     }

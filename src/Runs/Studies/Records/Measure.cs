@@ -46,6 +46,9 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
 
     public Unit Unit => Goal?.Cost.ToQuantity("").Unit ?? (IsShare ? Unit.Share : Unit.Number);
 
+    /// <summary>Whether it is the accuracy of the global model or of the nodes, which <c>stop_at_accuracy</c> refers to.</summary>
+    public bool IsPlainAccuracy => this == Accuracy || this == NodeAccuracy;
+
     /// <summary>Whether its unit depends on the loss function.</summary>
     public bool IsLoss => IsOfObjective || Column == "perplexity" || Column.Split('_').Contains("loss");
 
@@ -67,7 +70,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     /// <summary>The mean accuracy of the nodes' own models in decentralised training.</summary>
     public static Measure NodeAccuracy { get; } = new("mean_node_accuracy", "mean node accuracy", IsShare: true) { IsOfNodes = true };
 
-    /// <summary>The measures that are used without <c>--measure</c>, in order of preference.</summary>
+    /// <summary>The measures from which <see cref="ScoredMeasure"/> starts, in order of preference.</summary>
     public static IReadOnlyList<Measure> All { get; } = [PersonalAccuracy, Accuracy, TestLoss, TrainLoss];
 
     /// <summary>All measures whose direction is known.</summary>
@@ -178,7 +181,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
         if (Metric.IsOfNodes && Metric != NodeAccuracy && !columns.Contains(NodeColumns.MeanLoss))
             return $"{error}, or run it with --set evaluation.per_node=true.";
         if (Goal is not null && Metric == Accuracy)
-            return $"{error}, as in {(Goal with { Metric = TrainLoss }).Name}.";
+            return $"{error}, as in {(Goal with { Metric = TrainLoss, NamesColumn = true }).Name}.";
         var canBeRequested = !Metric.IsOfNodes && Column != ConsensusDistance;
         return canBeRequested ? $"{error}, or request the metric in the evaluation section." : $"{error}.";
     }
@@ -205,12 +208,6 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     /// <summary>Returns the difference of each seed's results, or of their logarithms.</summary>
     public double[] Subtract(double[] results, double[] baseline) =>
         [.. results.Zip(baseline, (own, other) => ToScale(own) - ToScale(other))];
-
-    /// <summary>The first measure that all runs have, or null. A run that diverged before its first evaluation does not count.</summary>
-    public static Measure? FirstInCommon(IReadOnlyList<StudyRun> runs) =>
-        runs.Any(run => All.Any(run.Has)) || !runs.All(run => run.IsDiverged)
-            ? All.FirstOrDefault(measure => runs.Any(run => run.Has(measure)) && runs.All(run => run.IsDiverged || run.Has(measure)))
-            : TrainLoss;
 
     /// <summary>Whether it judges runs on a source of data: language models are compared by their loss.</summary>
     public bool Judges(string? source) => !IsShare || source != Training.Data.Sources.TextSource.Name;
@@ -249,52 +246,6 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
         IsOfObjective = column is GradientNorm or Sharpness or Dissimilarity,
         IsGeometric = column is GradientNorm or Sharpness or Dissimilarity,
         IsOfNodes = column == NodeAccuracy.Column || NodeColumns.All.Any(own => own.Name == column),
-    };
-}
-
-/// <summary>What is spent on a run, so that arms can be compared with equal budgets.</summary>
-internal enum Budget
-{
-    /// <summary>Rounds, or aggregations.</summary>
-    Rounds,
-
-    /// <summary>Encoded bytes of all messages.</summary>
-    Bytes,
-
-    /// <summary>Encoded bytes of the uploads, including discarded ones.</summary>
-    BytesUp,
-
-    /// <summary>Gradients of single samples that clients compute.</summary>
-    Gradients,
-
-    /// <summary>Simulated or real seconds.</summary>
-    Seconds,
-}
-
-internal static class Budgets
-{
-    /// <summary>Returns what a run has spent until each round, for tables and curves alike. Unknown values are null.</summary>
-    public static Dictionary<Budget, double?[]> Accumulate(Func<string, double?[]> readColumn, bool isDecentralised)
-    {
-        var costs = RoundCost.Accumulate(readColumn).ToArray();
-        return new()
-        {
-            [Budget.Rounds] = readColumn("round"),
-            [Budget.Bytes] = [.. costs.Select(cost => cost.SumBytes(isDecentralised))],
-            [Budget.BytesUp] = [.. costs.Select(cost => cost.Up.Total)],
-            [Budget.Gradients] = [.. costs.Select(cost => cost.Gradients?.Total)],
-            [Budget.Seconds] = readColumn("simulated_seconds"),
-        };
-    }
-
-    /// <summary>What the horizontal axis of a curve over a budget measures.</summary>
-    public static Quantity ToQuantity(this Budget budget, string timeName) => budget switch
-    {
-        Budget.Bytes => new("all messages", Unit.Bytes),
-        Budget.BytesUp => new("uploads", Unit.Bytes),
-        Budget.Seconds => new(timeName, Unit.Seconds),
-        Budget.Gradients => new("per-sample gradients", Unit.Count),
-        _ => Quantity.Rounds,
     };
 }
 

@@ -2,14 +2,54 @@ using Starling.Experiments.Schema;
 
 namespace Starling.Runs.Studies.Tuning;
 
-/// <summary>Finds the tuned keys whose best value may lie outside of the values that were tried.</summary>
+/// <summary>Finds the tuned keys whose best value may lie outside of the values that were tried, and widens the grids of rates.</summary>
 internal static class GridEdges
 {
+    private const int MaxAdded = 4;
+
     /// <summary>Returns advice if the chosen value of a key is the largest or the smallest, and going further can help.</summary>
     /// <param name="keys">The keys of the arm's experiment, which select the kinds of its sections.</param>
     public static string? Describe(TuningResult tuning, string key, IReadOnlyDictionary<string, string> keys)
     {
-        var values = tuning.Tried.Select(tried => Setting.NumberOf(tried.Values[key])).Distinct().ToArray();
+        if (FindEdge(tuning, key, keys) is not var (outer, inner))
+            return null;
+        var advice = outer > inner ? "largest value tried; try larger values" : "smallest value tried; try smaller values";
+        return $"the best {key}, {tuning.Chosen[key]}, is the {advice}.";
+    }
+
+    /// <summary>Returns the learning rates whose chosen value is at an edge.</summary>
+    public static IEnumerable<string> ListRatesAtEdge(TuningResult tuning, IReadOnlyDictionary<string, string> keys) =>
+        tuning.Chosen.Keys.Where(key => IsLearningRate(key) && FindEdge(tuning, key, keys) is not null);
+
+    /// <summary>Returns the candidates that continue the grid of a learning rate by the ratio of its two outer values, or none.</summary>
+    public static Candidate[] Widen(PlannedArm arm, TuningResult tuning, IReadOnlyDictionary<string, string> keys)
+    {
+        foreach (var key in ListRatesAtEdge(tuning, keys))
+        {
+            var (outer, inner) = FindEdge(tuning, key, keys)!.Value;
+            var text = (outer * outer / inner).ToString("g3", CultureInfo.InvariantCulture);
+            var added = arm.Distinct.Where(one => one.WidenedKey == key).DistinctBy(one => one.Values[key]).Count();
+            if (added == MaxAdded || Setting.NumberOf(text) is not { } next || next == 0 || (next - outer) * (outer - inner) <= 0)
+                continue;
+            return
+            [
+                .. from one in arm.Distinct
+                   where Setting.NumberOf(one.Values[key]) == outer
+                   let values = new Dictionary<string, string>(one.Values) { [key] = text }
+                   select new Candidate(values, one.Experiment.With(key, next)) { WidenedKey = key },
+            ];
+        }
+
+        return [];
+    }
+
+    private static bool IsLearningRate(string key) =>
+        key.EndsWith("learning_rate", StringComparison.Ordinal) && key.Split('.') is ["local" or "algorithm", _];
+
+    // Returns the chosen value and its neighbour.
+    private static (double Outer, double Inner)? FindEdge(TuningResult tuning, string key, IReadOnlyDictionary<string, string> keys)
+    {
+        var values = tuning.Tried.Select(tried => Setting.NumberOf(tried.Values[key])).Distinct().Order().ToArray();
         if (values.Length < 2 || values.Contains(null) || Setting.NumberOf(tuning.Chosen[key]) is not { } chosen)
             return null;
         if (tuning.ListTwinsOfChosen().Any(twin => Setting.NumberOf(twin.Values[key]) != chosen))
@@ -17,11 +57,8 @@ internal static class GridEdges
 
         // The range of a plug-in's option is not known here, but few can be negative.
         var option = SchemaLookup.FindOption(key, keys);
-        var best = $"the best {key}, {tuning.Chosen[key]}, is the";
-        if (chosen == values.Max() && chosen < (option?.Max ?? double.PositiveInfinity))
-            return $"{best} largest value tried; try larger values.";
-        if (chosen == values.Min() && chosen != (option?.Min ?? 0))
-            return $"{best} smallest value tried; try smaller values.";
-        return null;
+        if (chosen == values[^1] && chosen < (option?.Max ?? double.PositiveInfinity))
+            return (chosen, values[^2]!.Value);
+        return chosen == values[0] && chosen != (option?.Min ?? 0) ? (chosen, values[1]!.Value) : null;
     }
 }

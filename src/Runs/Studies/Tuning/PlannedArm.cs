@@ -19,7 +19,7 @@ internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candid
     public Setting OwnSetting => Setting.Without(UnusedKeys);
 
     /// <summary>The candidates that are different experiments.</summary>
-    public IReadOnlyList<Candidate> Distinct { get; } = Search.Distinct(Candidates);
+    public IReadOnlyList<Candidate> Distinct { get; private init; } = Search.Distinct(Candidates);
 
     /// <summary>The number of seeds over which each candidate is averaged.</summary>
     public int TuningSeeds { get; init; } = 1;
@@ -29,4 +29,8 @@ internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candid
 
     /// <summary>The experiment as its file has it, without any tuned value; null if nothing is tuned, or if that is not valid.</summary>
     public Experiment? Untuned { get; init; }
+
+    /// <summary>Returns the arm with further candidates, which differ from all others.</summary>
+    public PlannedArm AddCandidates(IReadOnlyList<Candidate> added) =>
+        this with { Candidates = [.. Candidates, .. added], Distinct = [.. Distinct, .. added] };
 }

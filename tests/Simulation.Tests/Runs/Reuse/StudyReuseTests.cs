@@ -209,8 +209,8 @@ public sealed class StudyReuseTests : IDisposable
         Study Plan(int rounds)
         {
             var candidates = from rate in (string[])["0.00001", "0.5"]
-                             let arm = CreateArm("fedavg", $"rounds={rounds}", $"local.learning_rate={rate}")
-                             select new Candidate(new Dictionary<string, string> { ["local.learning_rate"] = rate }, arm.Experiment);
+                             let arm = CreateArm("fedavg", $"rounds={rounds}", $"local.clip_norm={rate}")
+                             select new Candidate(new Dictionary<string, string> { ["local.clip_norm"] = rate }, arm.Experiment);
             return new(_folder["study"], [new("fedavg", "fedavg.yaml", [.. candidates])], 1) { KeepsCheckpoints = true };
         }
     }

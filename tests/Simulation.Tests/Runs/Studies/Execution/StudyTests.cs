@@ -85,12 +85,12 @@ public sealed class StudyTests : IDisposable
         var steps = new List<StudyStep>();
         var text = (await study.RunAsync(steps.Add, CancellationToken.None)).ToString();
 
-        Assert.Equal((6, 2), (study.Runs, steps.Count(step => step.IsTrial)));
+        Assert.Equal((7, 3), (study.Runs, steps.Count(step => step.IsTrial)));
         Assert.All(steps.Where(step => step.IsTrial), step =>
             Assert.Equal((1_000_003UL, "validation"), (step.Run.Experiment.Seed, step.Run.Experiment.Evaluation.Split)));
         Assert.All(steps.Where(step => !step.IsTrial && step.Run.Arm == "fedavg"), step =>
             Assert.Equal((0.5, "test"), (step.Run.Experiment.Local.LearningRate, step.Run.Experiment.Evaluation.Split)));
-        Assert.Contains("fedavg: the best local.learning_rate, 0.5, is the largest value tried", text.ReplaceLineEndings(" "));
+        Assert.DoesNotContain("value tried", text.ReplaceLineEndings(" "));
         Assert.Equal("0.5", StudyFile.Read(study.Folder)!.Arms[0].Search!.Chosen["local.learning_rate"]);
     }
 
@@ -127,7 +127,7 @@ public sealed class StudyTests : IDisposable
 
         Assert.Contains(study.Warnings, warning => warning.EndsWith("so the choice is among 2.", StringComparison.Ordinal));
         Assert.Equal("0.5", StudyFile.Read(study.Folder)!.Arms[0].Search!.Chosen["local.learning_rate"]);
-        Assert.Equal([20, 20], Directory.GetFiles(In("study/tuning"), "manifest.json", SearchOption.AllDirectories).Select(path => Manifest.Read(path).Rounds));
+        Assert.Equal([20, 20, 20], Directory.GetFiles(In("study/tuning"), "manifest.json", SearchOption.AllDirectories).Select(path => Manifest.Read(path).Rounds));
     }
 
     [Fact]

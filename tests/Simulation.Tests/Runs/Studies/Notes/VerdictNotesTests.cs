@@ -40,7 +40,9 @@ public sealed class VerdictNotesTests : IDisposable
     public void RunsOfEarlierVersions_HaveTheSizesInTheirClientTable()
     {
         Arm[] arms = [CreateArm("fedavg", 0.5, BySamples, largest: null), CreateArm("fedau", 0.7, largest: null)];
-        File.WriteAllText(Path.Combine(arms[0].Runs[0].Folder, "clients.csv"), "client,samples,class_0\n0,37,0\n1,59,4\n2,,\n");
+        File.WriteAllText(
+            Path.Combine(arms[0].Runs[0].Folder, "clients.csv"),
+            "client,samples,class_0,measured_participation,bytes_up,bytes_down\n0,37,0,1,8,8\n1,59,4,1,8,8\n2,,,1,8,8\n");
 
         Assert.Equal("different objective", new ArmComparison(arms, new() { Measure = Measure.TrainLoss }).Rows[1].Wording);
     }
