@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Starling.Client.Tests.Shipping;
+using System.Globalization;
 
 namespace Starling.Client.Tests.Display;
 
@@ -48,7 +49,7 @@ public sealed partial class AlgorithmPageTests
         var (code, text, error) = await Captured.RunAsync("algorithms", name);
 
         Assert.Equal((ExitCode.Done, ""), (code, error));
-        Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 0, 80));
+        Assert.All(text.Split('\n'), line => Assert.InRange(new StringInfo(line).LengthInTextElements, 0, 80));
         using var folder = new TempFolder();
         var words = Word().Matches(text.Split("starling run experiment.yaml")[1].Replace("\\\n", "", StringComparison.Ordinal));
         var file = folder.Write("experiment.yaml", Template.Read("experiment.yaml"));
