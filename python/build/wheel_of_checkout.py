@@ -37,6 +37,8 @@ BINARY = "starling/engine_binary"
 EXECUTABLES = f"{BINARY}/starling", f"{BINARY}/createdump"
 # Most of a platform wheel is libtorch, for which the default level takes twice as long and saves 8 %.
 COMPRESSION = 3
+# A manylinux wheel has no libtorch, and must stay below PyPI's limit of 100 MB.
+MANYLINUX_COMPRESSION = 6
 
 
 def engine() -> Iterator[Tuple[str, bytes]]:
@@ -147,7 +149,8 @@ def write_wheel(folder: str, content: Iterable[Tuple[str, bytes]], platform: str
     info = [(f"{INFO}/METADATA", metadata()), (f"{INFO}/WHEEL", header.encode()), (f"{INFO}/entry_points.txt", ENTRY_POINTS)]
     info.append((f"{INFO}/licenses/LICENSE", (ROOT / "LICENSE").read_bytes()))
     wheel, record = f"{NAME}-{VERSION}-{tag}.whl", ""
-    with zipfile.ZipFile(Path(folder, wheel), "w") as archive:
+    level = MANYLINUX_COMPRESSION if platform.startswith("manylinux") else COMPRESSION
+    with zipfile.ZipFile(Path(folder, wheel), "w", compresslevel=level) as archive:
         for name, data in itertools.chain(content, info):
             add(archive, name, data)
             record += f"{name},sha256={digest(data)},{len(data)}\n"
@@ -160,7 +163,7 @@ def add(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
     entry = zipfile.ZipInfo(name)
     # pip keeps an executable bit only if the mode also says that this is a regular file.
     entry.external_attr = (stat.S_IFREG | (0o755 if name in EXECUTABLES else 0o644)) << 16
-    archive.writestr(entry, data, zipfile.ZIP_DEFLATED, COMPRESSION)
+    archive.writestr(entry, data, zipfile.ZIP_DEFLATED, archive.compresslevel)
 
 
 def digest(data: bytes) -> str:
