@@ -31,6 +31,10 @@ internal static class DerivedDefaults
         return isRobust && !isSet && algorithm is not null && CanWeighEqually(algorithm);
     }
 
+    /// <summary>Whether a file with least-squares data names no loss. The file has not been validated yet.</summary>
+    public static bool LacksLeastSquaresLoss(MapNode map) =>
+        map.Find("data", "synthetic", "kind") is ScalarNode { Text: "least-squares" } && map.Find("model", "loss") is null;
+
     /// <summary>Fills in what follows from the other keys of a valid file.</summary>
     public static Experiment FillFromKeys(Experiment experiment, SectionValues file)
     {

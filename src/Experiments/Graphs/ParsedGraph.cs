@@ -64,7 +64,8 @@ internal sealed class ParsedGraph(string path, RunOrigin origin)
     public string[] ListNodes(bool inTextOrder)
     {
         var used = Edges.SelectMany(edge => new[] { edge.Source, edge.Target }).Distinct();
-        string[] ids = [.. Labels.Count > 0 ? Labels.Keys : inTextOrder ? used.Order(StringComparer.Ordinal) : Names.InNumericOrder(used)];
+        var sorted = inTextOrder ? used.Order(StringComparer.Ordinal) : Names.InNumericOrder(used);
+        string[] ids = [.. Labels.Count > 0 ? Labels.Keys : sorted];
 
         // NetworkX numbers the IDs of a GML file in the order in which it met the nodes, and writes the real node as the label.
         var numbers = Array.ConvertAll(ids, id => ParseInteger(Labels.GetValueOrDefault(id, id)));

@@ -135,7 +135,7 @@ internal static partial class CsvText
             }
         }
 
-        /// <summary>Reads a number without a comma, finite in float32; faster than .NET, and to the same bits.</summary>
+        /// <summary>Reads a number without a comma, finite in float32; faster than .NET, with a bit-identical result.</summary>
         /// <returns>False for everything else, also for some numbers.</returns>
         public bool TryRead(int column, out double value) =>
             reader.TryParse(column, out value) && float.IsFinite((float)value) && !reader.GetSpan(column).Contains((byte)',');

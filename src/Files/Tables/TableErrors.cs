@@ -102,8 +102,8 @@ internal sealed partial class TableErrors
         }
         else if (!column.IsDeclared && 2 * column.Values.Count(Date().IsMatch) > column.Values.Count)
         {
-            LeaveOut(column, $"holds dates, such as {Names.List([column.Values[0]], "values")}", "name it in data.categories");
-            _misleadingColumns -= isEncoded ? 0 : 1;
+            var example = Names.List([column.Values[0]], "values");
+            LeaveOut(column, $"holds dates, such as {example}", "name it in data.categories", isReadable: isEncoded);
         }
         else if (!isEncoded)
         {
@@ -113,11 +113,11 @@ internal sealed partial class TableErrors
     }
 
     // A column that the user can insist on is only misleading.
-    private void LeaveOut(FeatureColumn column, string reason, string? howToKeep = null)
+    private void LeaveOut(FeatureColumn column, string reason, string? howToKeep = null, bool isReadable = true)
     {
         _findings.Add($"column '{column.Name}' {reason}{(howToKeep is null ? "" : $" (to keep it, {howToKeep})")}");
         _toIgnore.Add(column);
-        _misleadingColumns += howToKeep is null ? 0 : 1;
+        _misleadingColumns += howToKeep is not null && isReadable ? 1 : 0;
     }
 
     private string Shorten(TableFinding finding) => $"{finding}".Replace($"{_reader.FirstPath}, ", "", StringComparison.Ordinal);

@@ -17,6 +17,9 @@ internal sealed record TargetScale(double Mean, double Deviation)
     public static TargetScale? Find(OptionValues? section) =>
         section?[Name] is ValueList<double> and [var mean, var deviation] && (mean, deviation) != (0, 1) ? new(mean, deviation) : null;
 
+    /// <summary>Whether a section scales the targets, with given or computed statistics.</summary>
+    public static bool IsRequested(OptionValues? section) => section?[Name] is string || Find(section) is not null;
+
     /// <summary>Computes the moments of some samples' targets.</summary>
     public static ColumnStatistics Measure(Dataset samples, IEnumerable<int> rows) =>
         rows.Aggregate(default(ColumnStatistics), (sum, row) => sum.Merge(new(1, samples.Targets[row], 0)));

@@ -10,8 +10,7 @@ internal static class TargetScaleCheck
     /// <exception cref="InputException">The user has asked for the scale, but the model's own loss cannot be converted back.</exception>
     public static bool NeedsRawTargets(Experiment requested, ModelStage model, InitialisationStage initial, ComputeTarget target)
     {
-        var section = model.Experiment.Data.Normalise;
-        var isScaled = section?[TargetScale.Name] is string || TargetScale.Find(section) is not null;
+        var isScaled = TargetScale.IsRequested(model.Experiment.Data.Normalise);
         if (!isScaled || requested.Origin.IsStored || model.Network.ClientSection is not null)
             return false;
         var isDefault = requested.Data.Normalise?[TargetScale.Name] is null && requested.Model.Init.Path is null;

@@ -14,7 +14,9 @@ internal sealed class TuningRuns
     /// <param name="measure">The selected measure, or null.</param>
     public TuningRuns(PlannedArm[] arms, ulong seed, Measure? measure)
     {
-        (_arms, _seed, _measure) = ([.. arms], seed, measure);
+        _arms = [.. arms];
+        _seed = seed;
+        _measure = measure;
         _trials = Array.ConvertAll(arms, arm => arm.Trials > 0 ? PlanTrials(arm, arm.Distinct) : []);
         All = [.. _trials.SelectMany(trials => trials)];
     }

@@ -48,7 +48,8 @@ internal static class ClientFiles
     {
         ClientSamples[] own = [.. files.Where(file => file.Test is not null).Select(file => file with { Train = file.Test! })];
         var tests = own.Length > 0 ? own : testFiles ?? [];
-        var test = tests.Count == 0 ? null : Join(own.Length > 0 ? rules.Path : "data.test_path", tests);
+        var testPath = own.Length > 0 ? rules.Path : "data.test_path";
+        var test = tests.Count == 0 ? null : Join(testPath, tests);
         var source = Labelling.Load(rules, Join(rules.Path, files), test) with { HeldOut = rules.HeldOut };
         if (PooledFile.Describe(files) is { } pooled)
             rules.Run.Reject($"{rules.Path}: {pooled}");
