@@ -27,6 +27,11 @@ internal static class ExperimentKeys
                 experiment.With("data.normalise", (experiment.Data.Normalise ?? Normalisation.Computed).With(name, value)),
             ["data", var name] => experiment with { Data = experiment.Data with { Options = experiment.Data.Options.With(name, value) } },
             ["evaluation", "objective"] => experiment with { Evaluation = experiment.Evaluation with { Objective = (string)value! } },
+            ["evaluation", "personalised"] => experiment with { Evaluation = experiment.Evaluation with { Personalised = (bool)value! } },
+            ["evaluation", "client_test_fraction"] => experiment with
+            {
+                Evaluation = experiment.Evaluation with { ClientTestFraction = (double)value! },
+            },
             ["local", "learning_rate"] => experiment with { Local = local with { LearningRate = (double)value! } },
             ["local", "optimizer", var name] => experiment with { Local = local with { Optimizer = local.Optimizer!.With(name, value) } },
             ["local", "schedule", var name] => experiment with { Local = local with { Schedule = local.Schedule!.With(name, value) } },

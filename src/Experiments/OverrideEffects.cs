@@ -7,6 +7,9 @@ internal sealed record OverrideEffect(string[] IgnoredKeys, string Note)
 {
     /// <summary>The dotted keys that took their place, such as local.steps for local.epochs. Empty if a kind was selected.</summary>
     public string[] Alternatives { get; init; } = [];
+
+    /// <summary>Whether it only drops the options of a kind that the user has replaced.</summary>
+    public bool IsExpected { get; init; }
 }
 
 /// <summary>
@@ -19,6 +22,9 @@ internal sealed record OverrideEffects(IReadOnlyList<OverrideEffect> All)
     public IEnumerable<string> Alternatives => All.SelectMany(effect => effect.Alternatives);
 
     public IEnumerable<string> Notes => All.Select(effect => effect.Note);
+
+    /// <summary>The notes that a study prints too.</summary>
+    public IEnumerable<string> Surprises => All.Where(effect => !effect.IsExpected).Select(effect => effect.Note);
 
     public bool Equals(OverrideEffects? other) => other is not null;
 

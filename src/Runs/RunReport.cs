@@ -126,6 +126,10 @@ internal sealed class RunReport(
         var whose = ofSites.Length > 0 ? " without personal parts" : "";
         foreach (var (measure, value) in last is null ? [] : ClientAccuracy.ReadAll(last))
             yield return (NumberFormat.Percent(value, 2), $"final {measure.Title}");
+
+        // The other metrics are those of a model with an untrained part.
+        if (manifest.HasPersonalPart && last?.ExtraOf(Studies.Records.Measure.PersonalAccuracy.Column) is not null)
+            yield break;
         if (last?.TestAccuracy is { } accuracy)
         {
             yield return (NumberFormat.Percent(accuracy, 2), $"final test accuracy{whose}");

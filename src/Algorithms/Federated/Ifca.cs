@@ -37,7 +37,7 @@ internal sealed class Ifca(int clusters, Weighting weighting)
                 + "a module with frozen tensors or with buffers that training changes.",
             "A model that no participant chooses is unchanged. Ties go to the lowest index. At its end, a run reports how many "
                 + "clients choose each model. If model 0 starts from a trained model, all of them usually choose that one.",
-            "Measure the result with `evaluation.personalised`. Each client then chooses a model by its training loss, and "
+            "For the evaluation, each client chooses a model by its training loss, and "
                 + "`personal_accuracy` is that model's accuracy on the client's test samples. The authors choose by the test loss.",
             "The other columns, the saved model and the final hash describe only the model that most participants chose in the last round "
                 + "that had any. Set `output.state` to save all k models as `models`, and each participant's choice as `cluster`.",

@@ -124,6 +124,8 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
         var outputs = StudyPackage.Results.Append(StudyFile.Name).Append(StudyPackage.Name).Select(name => Path.Combine(folder, name));
         if (arms.Any(arm => arm.Trials > 0))
             outputs = outputs.Append(Path.Combine(folder, StudyCsv.TuningName));
+        if (arms[0].Setting != Setting.None)
+            outputs = outputs.Concat(StudyPackage.Curves.Select(name => Path.Combine(folder, name)));
         foreach (var (i, arm) in arms.Index())
             InputGuard.For(request.Paths[i % request.Paths.Length], arm.Experiment).Check("--out", outputs);
         StudyPackage.RequireOwnOutputs(folder, outputs.Append(Path.Combine(folder, PackageReview.ListName)));

@@ -226,10 +226,10 @@ internal static class AlgorithmPages
         if (entry.HidesClients)
             yield return "`epsilon` is the privacy loss ε after the round";
         if (entry.HasPersonalModels)
-            yield return "With `evaluation.personalised`, `personal_accuracy` is the accuracy of each client's own model on "
+            yield return "`personal_accuracy` is the accuracy of each client's own model on "
                 + "its own test samples";
         if (entry.AdaptationOption is not null)
-            yield return "With `evaluation.personalised`, `personal_accuracy` is the accuracy after one adaptation step on "
+            yield return "`personal_accuracy` is the accuracy after one adaptation step on "
                 + "each client's samples";
         if (entry.Implementation.GetInterfaces().Any(type => type.Name.StartsWith("IStateReport", StringComparison.Ordinal)))
             yield return "With `output.state`, [state.npz](../output-files.md#statenpz) records the algorithm's additional "

@@ -81,6 +81,10 @@ internal sealed record PlanView(
     [JsonIgnore]
     public bool IsDecentralised { get; init; }
 
+    /// <summary>Whether the global model has a part that only the clients train.</summary>
+    [JsonIgnore]
+    public bool HasPersonalPart { get; init; }
+
     /// <summary>The test accuracy of a constant prediction, or null if it is unknown.</summary>
     [JsonIgnore]
     public double? ChanceAccuracy { get; init; }

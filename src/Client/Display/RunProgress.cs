@@ -30,6 +30,9 @@ internal sealed class RunProgress(PlanView plan)
     /// <summary>The last personal accuracy and mean node accuracy, if they are measured.</summary>
     public IReadOnlyList<ClientAccuracy> ClientAccuracies { get; private set; } = [];
 
+    /// <summary>Whether the global model has an untrained part, so that only the clients' own models are shown.</summary>
+    public bool OmitsGlobalModel => plan.HasPersonalPart && ClientAccuracies.Any(one => one.Measure == Measure.PersonalAccuracy);
+
     /// <summary>The last values of a Python task's own metrics, such as <c>dice</c>, sorted by name.</summary>
     public IReadOnlyList<(string Name, double Value)> TaskMetrics { get; private set; } = [];
 
@@ -65,11 +68,8 @@ internal sealed class RunProgress(PlanView plan)
     /// <summary>Returns the latest metrics and the traffic so far, such as "accuracy 95.5 %".</summary>
     public IEnumerable<string> DescribeMetrics() =>
     [
-        $"accuracy {NumberFormat.Percent(Accuracy)}",
-        .. RequestedMetrics.Take(1).Select(metric => $"{metric.Title} {metric.Value}"),
         .. ClientAccuracies.Select(one => $"{one.Measure.Title} {NumberFormat.Percent(one.Value)}"),
-        .. TaskMetrics.Take(1).Select(metric => $"{metric.Name} {NumberFormat.Number(metric.Value)}"),
-        $"loss {NumberFormat.Number(TrainLoss ?? TestLoss)}",
+        .. OmitsGlobalModel ? [] : DescribeGlobalModel(),
         NumberFormat.Bytes((long)Cost.SumBytes(plan.IsDecentralised)),
     ];
 
@@ -95,6 +95,14 @@ internal sealed class RunProgress(PlanView plan)
         if (round.TestAccuracy is not null)
             _best = SiteRounds.SelectComplete([_best ?? round, round]).MaxBy(record => record.TestAccuracy);
     }
+
+    private IEnumerable<string> DescribeGlobalModel() =>
+    [
+        $"accuracy {NumberFormat.Percent(Accuracy)}",
+        .. RequestedMetrics.Take(1).Select(metric => $"{metric.Title} {metric.Value}"),
+        .. TaskMetrics.Take(1).Select(metric => $"{metric.Name} {NumberFormat.Number(metric.Value)}"),
+        $"loss {NumberFormat.Number(TrainLoss ?? TestLoss)}",
+    ];
 
     // No other extra column has this prefix.
     private static (string Name, double Value)[] ReadTaskMetrics(RoundRecord round)

@@ -49,6 +49,7 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
             roundsDone, setup.Notes)
         {
             IsDecentralised = experiment.IsDecentralised,
+            HasPersonalPart = setup.HasPersonalPart,
             Findings = setup.ListStoredFindings(),
             ChanceAccuracy = ChanceLevel.FindAccuracy(setup),
             Remedy = ChanceLevel.FindRemedy(setup),

@@ -1,17 +1,17 @@
 namespace Starling.Client.Display;
 
 /// <summary>
-/// Prints all that follows the runs of a study. A terminal ends with the main table and the most serious finding, so that neither scrolls
-/// away. A pipe gets the text of table.txt, then the directory, and the warnings last.
+/// Prints all that follows the runs of a study. A terminal ends with the main table and the notes, so that neither scrolls away. A pipe
+/// gets the text of table.txt, then the directory, and the warnings last.
 /// </summary>
 /// <param name="warnings">The findings that are not stored in the table. They go to standard error.</param>
 internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnlyList<string> warnings)
 {
-    // The blank line above the finding, and the shell's prompt.
+    // The blank line above the notes, and the shell's prompt.
     private const int ReservedLines = 2;
 
-    /// <summary>Says where to find what a terminal leaves out. With null, it shows everything, in the order of a pipe.</summary>
-    public string? Remainder { get; init; } = "see table.txt";
+    /// <summary>Whether the directory has the tables, so that a terminal may leave out their secondary parts.</summary>
+    public bool IsSaved { get; init; } = true;
 
     /// <summary>Prints where the files are, starting with a blank line.</summary>
     public Action? WriteLocation { get; init; }
@@ -26,39 +26,41 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
 
     public void Write()
     {
-        if (terminal.IsInteractive && Remainder is not null && terminal.TryDisplay(WriteScreen))
-            return;
-        StudyText.Write(terminal, table, Remainder);
-        WriteLocation?.Invoke();
-        WriteWarnings(terminal, warnings);
+        if (!terminal.IsInteractive || !IsSaved || !terminal.TryDisplay(WriteScreen))
+        {
+            StudyText.Write(terminal, table);
+            WriteLocation?.Invoke();
+            WriteWarnings(terminal, warnings);
+        }
     }
 
     private void WriteScreen()
     {
-        var (lastNotes, lastWarnings) = SelectFinding();
-        var finding = StudyText.WrapNotes([.. lastNotes, .. lastWarnings.Select(warning => $"warning: {warning}")], Width).ToArray();
         var whole = RenderTable(isBrief: false);
-        var fits = whole.Count(letter => letter == '\n') + finding.Length + ReservedLines <= terminal.Screen.ReadSize().Height;
-        var shown = fits ? whole : RenderTable(isBrief: true);
-        var preface = RenderPreface(lastNotes, isShortened: shown != whole);
-
-        WriteWarnings(terminal, warnings.Except(lastWarnings));
-        terminal.Out.Write(preface);
+        var shown = Fits(whole) ? whole : RenderTable(isBrief: true);
+        var endsWithNotes = Fits(shown);
+        terminal.Out.Write(RenderPreface(isShortened: shown != whole));
+        if (!endsWithNotes)
+            WriteNotes();
         WriteLocation?.Invoke();
         terminal.Out.Write($"\n{shown}");
-        if (finding.Length > 0)
-            terminal.Out.Write('\n');
-        Array.ForEach(lastNotes, terminal.Out.WriteLine);
-        WriteWarnings(terminal, lastWarnings);
+        if (endsWithNotes)
+            WriteNotes();
     }
 
-    // Returns at most one note or one warning. Any doubt about the table is more serious than a further result.
-    private (string[] Notes, string[] Warnings) SelectFinding()
+    private bool Fits(string text)
     {
-        var note = table.RankedNotes.Where(one => one.Rank != NoteRank.Detail).MinBy(one => (one.Rank == NoteRank.Result, one.Rank));
-        if (warnings.Count > 0 && terminal.IsErrorInteractive && note is not { Rank: < NoteRank.Result })
-            return ([], [warnings[0]]);
-        return (note is null ? [] : [note.Text], []);
+        var notes = StudyText.WrapNotes([.. table.Notes, .. warnings.Select(warning => $"warning: {warning}")], Width);
+        return text.Count(letter => letter == '\n') + notes.Count() + ReservedLines <= terminal.Screen.ReadSize().Height;
+    }
+
+    private void WriteNotes()
+    {
+        if (table.Notes.Count + warnings.Count > 0)
+            terminal.Out.Write('\n');
+        foreach (var line in StudyText.WrapNotes(table.Notes, Width))
+            terminal.Out.Write($"{line}\n");
+        WriteWarnings(terminal, warnings);
     }
 
     private string RenderTable(bool isBrief)
@@ -71,7 +73,7 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
         return $"{measure.Title}{(measure.IsShare ? " in %" : "")}\n{text}";
     }
 
-    private string RenderPreface(string[] lastNotes, bool isShortened)
+    private string RenderPreface(bool isShortened)
     {
         var others = new OtherMetrics(table.Results);
         List<string> omitted = [];
@@ -79,16 +81,10 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
             omitted.Add("the full table");
         if (others.Tables.Except(others.SiteTables).Any())
             omitted.Add("other metrics");
-        if (StudyNote.DescribeOthers(table.RankedNotes) is { } count)
-            omitted.Add(count);
-
-        List<string> notes = [.. StudyNote.SelectLeading(table.RankedNotes).Except(lastNotes)];
-        if (omitted.Count > 0)
-            notes.Add($"For {RunInput.JoinLabels(omitted)}, {Remainder}.");
+        var remainder = omitted.Count > 0 ? $" For {RunInput.JoinLabels(omitted)}, see table.txt." : "";
         return StudyText.JoinParagraphs(
         [
-            StudyText.WrapNotes(notes, Width),
-            LineWrapping.WrapProse(table.Caption, Width, indent: 0),
+            LineWrapping.WrapProse(table.Caption + remainder, Width, indent: 0),
             .. others.SiteTables.Select(sites => StudyText.RenderOther(sites, Width)),
         ]);
     }

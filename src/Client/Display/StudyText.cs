@@ -5,12 +5,11 @@ internal static class StudyText
 {
     private const int VerdictColumn = 3;
 
-    /// <param name="otherNotes">Says where to find the notes that a terminal leaves out. With null, it shows all of them.</param>
-    public static void Write(Terminal terminal, IStudyTable table, string? otherNotes)
+    public static void Write(Terminal terminal, IStudyTable table)
     {
         var text = table.ToString();
         if (terminal.IsInteractive)
-            terminal.TryDisplay(() => text = Render(table, otherNotes, terminal.Screen.Width));
+            terminal.TryDisplay(() => text = Render(table, terminal.Screen.Width));
         terminal.Out.Write(text);
     }
 
@@ -36,12 +35,12 @@ internal static class StudyText
         return string.Join("\n\n", texts) + "\n";
     }
 
-    private static string Render(IStudyTable table, string? otherNotes, int width) => JoinParagraphs(
+    private static string Render(IStudyTable table, int width) => JoinParagraphs(
     [
         .. RenderMain(table, width, isBrief: false),
         table is StudyTable study ? WrapNotes(DescribeNumberedArms([.. study.Comparison.Arms]), width) : [],
         .. new OtherMetrics(table.Results).Tables.Select(other => RenderOther(other, width)),
-        WrapNotes(SelectNotes(table.RankedNotes, otherNotes), width),
+        WrapNotes(table.Notes, width),
         LineWrapping.WrapProse(table.Caption, width, indent: 0),
     ]);
 
@@ -79,12 +78,4 @@ internal static class StudyText
 
     private static TableColumn CreateColumn(SweepBlock block, Func<SweepRow, string> selectCell) =>
         new(string.Join('\n', block.Head.Select(selectCell)), [.. block.Rows.Select(selectCell)]);
-
-    private static IEnumerable<string> SelectNotes(IReadOnlyList<StudyNote> notes, string? otherNotes)
-    {
-        if (otherNotes is null)
-            return notes.OrderBy(note => note.Rank).Select(note => note.Text);
-        var leading = StudyNote.SelectLeading(notes);
-        return StudyNote.DescribeOthers(notes) is { } others ? [.. leading, $"For {others}, {otherNotes}."] : leading;
-    }
 }

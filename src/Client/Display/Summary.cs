@@ -20,7 +20,8 @@ internal static class Summary
         }
 
         WriteMainTable(terminal, end, progress, [.. taskMetrics.Take(TaskMetrics)]);
-        WriteMetrics(terminal, progress.RequestedMetrics);
+        if (!progress.OmitsGlobalModel)
+            WriteMetrics(terminal, progress.RequestedMetrics);
         var remark = WriteFindings(terminal, end);
         if (PrivacyRows.Guarantee(end.Privacy) is { } guarantee)
             terminal.Out.WriteLine($"privacy:       {guarantee}");
@@ -36,22 +37,23 @@ internal static class Summary
     private static void WriteMainTable(Terminal terminal, RunEnd end, RunProgress progress, (string Name, double Value)[] metrics)
     {
         var links = progress.Cost.ListLinks(progress.Plan.IsDecentralised);
-        var ofLinks = links.Select(link => link.Name);
-        var ofClients = progress.ClientAccuracies.Select(one => one.Measure.Title);
-        var ofTask = metrics.Select(metric => metric.Name);
-        string[] titles = ["rounds", "accuracy", "best", .. ofClients, .. ofTask, "train loss", "test loss", .. ofLinks, "time"];
-        Tables.Write(terminal, titles, [(string[])
+        (string Title, string Value)[] ofGlobalModel =
         [
-            $"{progress.Round}",
-            NumberFormat.Percent(progress.Accuracy),
-            NumberFormat.Percent(progress.BestAccuracy),
-            .. progress.ClientAccuracies.Select(one => NumberFormat.Percent(one.Value)),
-            .. metrics.Select(metric => NumberFormat.Number(metric.Value)),
-            NumberFormat.Number(progress.TrainLoss),
-            NumberFormat.Number(progress.TestLoss),
-            .. links.Select(link => NumberFormat.Bytes((long)link.Bytes.Total)),
-            NumberFormat.Duration(end.WallSeconds),
-        ]]);
+            ("accuracy", NumberFormat.Percent(progress.Accuracy)),
+            ("best", NumberFormat.Percent(progress.BestAccuracy)),
+            .. metrics.Select(metric => (metric.Name, NumberFormat.Number(metric.Value))),
+            ("train loss", NumberFormat.Number(progress.TrainLoss)),
+            ("test loss", NumberFormat.Number(progress.TestLoss)),
+        ];
+        (string Title, string Value)[] cells =
+        [
+            ("rounds", $"{progress.Round}"),
+            .. progress.ClientAccuracies.Select(one => (one.Measure.Title, NumberFormat.Percent(one.Value))),
+            .. progress.OmitsGlobalModel ? [] : ofGlobalModel,
+            .. links.Select(link => (link.Name, NumberFormat.Bytes((long)link.Bytes.Total))),
+            ("time", NumberFormat.Duration(end.WallSeconds)),
+        ];
+        Tables.Write(terminal, [.. cells.Select(cell => cell.Title)], [cells.Select(cell => cell.Value)]);
     }
 
     private static void WriteMetrics(Terminal terminal, IEnumerable<(string Title, string Value)> metrics)

@@ -44,6 +44,8 @@ internal static class DerivedDefaults
             experiment = experiment with { Federation = experiment.Federation with { MinClients = SecureAggregationSection.LeastClients } };
         if (file.Has(ScaleDefaults.Features) && experiment.Data.Normalise is null)
             experiment = experiment.With(ScaleDefaults.Features, false);
+        if (!file.Has(PersonalDefaults.Key) && PersonalDefaults.Applies(experiment))
+            experiment = experiment.With(PersonalDefaults.Key, true);
         if (!file.Has(Objective))
             experiment = experiment.With(Objective, TrainedObjective.Find(experiment) ?? GlobalObjectives.Uniform);
         if (experiment.Local.Optimizer is not null && !file.Has(KeepState))

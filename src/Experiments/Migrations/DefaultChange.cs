@@ -54,6 +54,11 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
         new(Lambda, "10", Derived, HasStaleDuals) { Value = _ => 10.0 },
         new(KeepState, "false", Derived, LacksKeepState) { Value = _ => false },
         new(DerivedDefaults.Staleness, "{ kind: none }", Derived, LacksStaleWeight) { Value = _ => FullWeight },
+        new(PersonalDefaults.Key, "false", Derived, PersonalDefaults.Applies) { Value = _ => false, IsOmitted = true },
+        new(PersonalDefaults.Key, "false", Derived, PersonalDefaults.IsSwitchedOff)
+        {
+            Value = _ => false, IsOmitted = true, AppliesIfSet = true,
+        },
         new(Objective, GlobalObjectives.Uniform, Derived, one => one.Evaluation.Objective != GlobalObjectives.Uniform),
     ];
 

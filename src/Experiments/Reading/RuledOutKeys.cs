@@ -52,9 +52,10 @@ internal sealed class RuledOutKeys(ErrorList faults)
         if (ignored.Length == 0 && kept.Length == 0)
             return map;
         var note = $"{SectionReader.Join(path, selector.Key)}={kind.Name} {DescribeOptions(ignored, kept, formerName)}.";
-        if (former is AlgorithmEntry { HidesClients: true } && kind is AlgorithmEntry { HidesClients: false })
+        var losesPrivacy = former is AlgorithmEntry { HidesClients: true } && kind is AlgorithmEntry { HidesClients: false };
+        if (losesPrivacy)
             note += $" Unlike {formerName}, {kind.Name} provides no differential privacy.";
-        _effects.Add(new(ListKeys(ignored, path), note));
+        _effects.Add(new(ListKeys(ignored, path), note) { IsExpected = kept.Length == 0 && !losesPrivacy });
         return map with { Entries = [.. map.Entries.Except(ignored)] };
     }
 

@@ -6,7 +6,7 @@ namespace Starling.Experiments.Setup;
 /// <param name="Affects">Whether it matters to an experiment.</param>
 internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool> Affects)
 {
-    public const string ContinuedBatches = "continued-batches", ContractiveQsgd = "contractive-qsgd";
+    public const string ContinuedBatches = "continued-batches", ContractiveQsgd = "contractive-qsgd", NodeStop = "node-stop";
 
     // The key model.python_semantics marks this correction, so no resolved file lists its name.
     private static readonly Correction _moduleSemantics = new(
@@ -122,7 +122,7 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
             "data.path: the model trains on files whose names mark them as test or validation files"),
         CreateReading("copied-rows", EarlierReading.WithCopies,
             "data: the held-out samples include copies of training samples, so their metrics are too good"),
-        new("node-stop",
+        new(NodeStop,
             "evaluation.stop_at_accuracy: the run stops at the accuracy of the averaged model, which no node holds",
             setup => setup is { IsGossip: true, Experiment.Evaluation.StopAtAccuracy: not null }) { KeptAs = EarlierReading.AveragedStop },
     ];

@@ -23,10 +23,10 @@ internal sealed class NodeSampling(RunSetup setup, int samples)
     /// <summary>Returns the number of nodes whose models are evaluated on the test set.</summary>
     public static int CountNodes(RunSetup setup) => AreNodesEvaluated(setup) ? setup.EvaluatedNodes.Length : 0;
 
-    /// <summary>Whether the nodes' own models are evaluated. Without an accuracy, only <c>evaluation.per_node</c> asks for that.</summary>
+    /// <summary>Whether the nodes' own models are evaluated.</summary>
     public static bool AreNodesEvaluated(RunSetup setup) =>
         setup is { IsGossip: true, Data.Test.Count: > 0 }
-        && setup.Experiment is { HasAccuracy: true } or { Evaluation.PerNode: true, Task: null or { HasLoss: true } };
+        && setup.Experiment is { HasAccuracy: true } or { Task: null or { HasLoss: true } };
 
     /// <summary>Returns a node's rows of the test set, which are the same in every evaluation.</summary>
     public int[] ListRows(int node)

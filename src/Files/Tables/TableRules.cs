@@ -15,6 +15,9 @@ internal sealed record TableRules(string Label)
     /// <summary>The column that names each row's client, or null.</summary>
     public string? ClientColumn { get; init; }
 
+    /// <summary>Whether a table without the <see cref="ClientColumn"/> is an error.</summary>
+    public bool NeedsClients { get; init; } = true;
+
     /// <summary>The feature columns in the order wanted, or null for all other columns in file order.</summary>
     public IReadOnlyList<string>? Columns { get; init; }
 

@@ -36,6 +36,8 @@ internal static class DerivedValues
             DerivedDefaults.Order,
             ScaleDefaults.Features,
             ScaleDefaults.Targets,
+            PersonalDefaults.Key,
+            HeldOutSamples.ShareKey,
             keys.ContainsKey("aggregation.kind") ? DerivedDefaults.Weighting : null,
             keys.GetValueOrDefault(DerivedDefaults.Objective) == GlobalObjectives.Samples ? DerivedDefaults.Objective : null,
         ];

@@ -8,15 +8,6 @@ namespace Starling.Runs.Page;
 internal sealed record ComparedArms(
     IReadOnlyList<string> Headings, IReadOnlyList<ComparedArm> Arms, IReadOnlyList<string> Notes, string Caption)
 {
-    /// <summary>The few <see cref="Notes"/> that change the conclusion most.</summary>
-    public IReadOnlyList<string> Leading { get; init; } = [];
-
-    /// <summary>The other notes, without those that only name a key that differs.</summary>
-    public IReadOnlyList<string> Folded { get; init; } = [];
-
-    /// <summary>The heading of the other notes, or null if there are none.</summary>
-    public string? Others { get; init; }
-
     /// <summary>The keys and recorded values that the experiments can be plotted against.</summary>
     public IReadOnlyList<string> Axes { get; init; } = [];
 
@@ -66,15 +57,10 @@ internal sealed record ComparedArms(
 
     public static ComparedArms FromTable(IStudyTable table)
     {
-        var notes = OmitDifferingKeys(table);
-        var leading = StudyNote.SelectLeading(notes);
         return (table is SweepTable sweep ? FromSweep(sweep) : FromArms((StudyTable)table)) with
         {
             Measure = table.Results[0].Row.Measure.Name,
             Costs = [.. ListCosts(table.Results)],
-            Leading = leading,
-            Folded = [.. notes.Select(note => note.Text).Except(leading)],
-            Others = StudyNote.DescribeOthers(notes),
         };
     }
 
@@ -86,14 +72,6 @@ internal sealed record ComparedArms(
         return from cost in Enum.GetValues<Budget>()
                where results.SelectMany(result => result.Arm.Runs).All(run => run.IsDiverged || run.Total(cost) is not null)
                select new Goal(cost, metric, target).Name;
-    }
-
-    // The page has a table of the keys that differ. It does not show versions of input files, so those notes stay.
-    private static StudyNote[] OmitDifferingKeys(IStudyTable table)
-    {
-        var files = table.Results.SelectMany(result => result.Arm.Runs[0].Inputs.Entries)
-            .Select(input => OpenedFiles.ShortenName(input.Name)).ToHashSet();
-        return [.. table.RankedNotes.Where(note => note.Difference is null || files.Contains(note.Difference))];
     }
 
     private ComparedArms AddMenus(IReadOnlyList<Arm> arms)

@@ -211,6 +211,7 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
     private static readonly HashSet<string> _shares =
     [
         .. RequestedMetrics.Shares, NetworkColumns.Cut.Name, "site_accuracy", NodeColumns.MinAccuracy, NodeColumns.MaxAccuracy,
+        NodeColumns.MeanBalanced,
         .. RoundRecord.Columns.Where(column => column.Unit == Unit.Share).Select(column => column.Name),
     ];
 

@@ -78,6 +78,7 @@ internal static class ProtoMapping
         Clients = (uint)info.Submission.Clients,
         Parameters = (ulong)info.Submission.Parameters,
         Decentralised = Runs.Keys.Configuration.IsDecentralised(info.Submission.Resolved),
+        HasPersonalPart = Runs.Keys.Configuration.HasPersonalPart(Runs.Keys.Configuration.Of(info.Submission.Resolved)),
     };
 
     /// <summary>The last message to the clients of an experiment that is over.</summary>

@@ -136,7 +136,7 @@ internal static class PageApi
             return ComparedArms.From(await Studied(run, runs), view);
         var table = runs.CompareStudy(study, view.ToStudyOptions());
         var compared = ComparedArms.FromStudy(table);
-        return compared with { Leading = [.. runs.ListWarnings(study, table), .. compared.Leading] };
+        return compared with { Notes = [.. runs.ListWarnings(study, table), .. compared.Notes] };
     }
 
     private static async Task<IResult> Figure(

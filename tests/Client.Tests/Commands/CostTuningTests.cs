@@ -41,7 +41,7 @@ public sealed class CostTuningTests : IDisposable
     {
         await RunAsync(Rates);
 
-        Assert.Contains("but 0.50001 scored within two validation samples", Read("table.md"));
+        Assert.Contains("another candidate scored within two validation samples", Read("table.md"));
         Assert.Equal(2.0 / 20, StudyFile.Read(_folder["study"])!.Arms[0].Search!.TieMargin);
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Starling.Runs.Studies.Records;
 
 namespace Starling.Client.Tests.Commands;
 
@@ -43,8 +44,10 @@ public sealed class DefaultVerdictTests : IDisposable
         Assert.Equal(Parse(rounds[^1]["round"]), Parse(ReadTable("table.csv")[0]["result"]), 1e-6);
     }
 
-    [Fact]
-    public async Task WithADominantClass_ClassWeightsAreBetter()
+    [Theory]
+    [InlineData("algorithm.name=fedavg", "topology=null", "balanced_accuracy")]
+    [InlineData("algorithm.name=dfedavg", "topology.kind=complete", "mean_node_balanced_accuracy")]
+    public async Task WithADominantClass_ClassWeightsAreBetter(string algorithm, string topology, string measure)
     {
         var random = new Random(1);
         var rows = Enumerable.Range(0, 1500).Select(i => i % 20 == 0 ? 1 : 0)
@@ -52,11 +55,85 @@ public sealed class DefaultVerdictTests : IDisposable
         var table = _folder.Write("rare.csv", "x,label\n" + string.Concat(rows));
 
         await RunAsync(
-            _ring, "--seeds", "5", "--set", "algorithm.name=fedavg", "--set", "topology=null", "--set",
+            _ring, "--seeds", "5", "--set", algorithm, "--set", topology, "--set",
             $"data={{ source: csv, path: '{table}', clients: 3 }}", "--vary", "model.class_weights=null,balanced");
 
         var weighted = ReadTable("table.csv")[1];
-        Assert.Equal(("balanced_accuracy", "better"), (weighted["measure"], weighted["verdict"]));
+        Assert.Equal((measure, "better"), (weighted["measure"], weighted["verdict"]));
+
+        // On a complete graph, every node holds the averaged model.
+        var rounds = ReadTable($"{Directory.GetDirectories(_folder["study/ring"])[0]}/metrics.csv");
+        Assert.Equal(Parse(rounds[^1]["balanced_accuracy"]), Parse(rounds[^1][measure]), 1e-9);
+    }
+
+    [Fact]
+    public async Task ADecentralisedRegression_IsScoredByItsNodes()
+    {
+        var random = new Random(1);
+        var rows = Enumerable.Range(0, 400).Select(_ => random.NextDouble())
+            .Select(x => FormattableString.Invariant($"{x},{x + random.NextDouble()}\n"));
+        var table = _folder.Write("prices.csv", "x,label\n" + string.Concat(rows));
+
+        await RunAsync(
+            _ring, "--seeds", "5", "--set", $"data={{ source: csv, path: '{table}', clients: 16 }}", "--set", "model.loss=half_squared_error",
+            "--set", "local.batch_size=1", "--set", "evaluation.every=1", "--vary", "topology.kind=complete,ring");
+
+        var ring = ReadTable("table.csv")[1];
+        Assert.Equal(("mean_node_loss", "worse"), (ring["measure"], ring["verdict"]));
+        Assert.Equal("mean_node_loss", StudyFile.Read(_folder["study"])!.DefaultMeasure);
+        Assert.Equal("complete", StudyFile.Read(_folder["study"])!.BaselineValue);
+    }
+
+    [Fact]
+    public async Task IfOneArmHasPersonalModels_AllAreScoredOnTheirClientsSamples()
+    {
+        await RunAsync(
+            _ring, "--seeds", "3", "--set", "topology=null", "--set", "data={ source: digits, clients: 6, groups: { count: 2, by: labels } }",
+            "--set", "local.steps=10", "--vary", "algorithm.name=fedavg,apfl");
+
+        var apfl = ReadTable("table.csv")[1];
+        Assert.Equal(("personal_accuracy", "better"), (apfl["measure"], apfl["verdict"]));
+        Assert.InRange(Parse(apfl["difference"]), 0.2, 0.6);
+        Assert.Contains("client_test_fraction: 0.2", File.ReadAllText($"{Directory.GetDirectories(_folder["study/fedavg"])[0]}/experiment.yaml"));
+    }
+
+    [Fact]
+    public async Task RunsThatHoldOutDifferentSamples_GetNoVerdict()
+    {
+        await RunAsync(_ring, "--seeds", "2", "--set", "rounds=5", "--vary", "evaluation.client_test_fraction=0,0.2");
+
+        Assert.Equal("incomparable", ReadTable("table.csv")[1]["verdict"]);
+    }
+
+    [Fact]
+    public async Task WithOneTimeLimit_EachScheduleIsScoredAtItsOwnEnd()
+    {
+        var file = _folder.Write("timed.yaml", """
+            rounds: 5000
+            data: { source: digits, clients: 20, partition: { kind: dirichlet, alpha: 0.3 } }
+            model: { kind: mlp, hidden: [64] }
+            local: { steps: 5, batch_size: 16, learning_rate: 0.1 }
+            algorithm: { name: fedavg }
+            devices: { kind: log-normal, per_sample: 5ms }
+            evaluation: { stop_at_seconds: 20s }
+            arms:
+              sync: {}
+              fedbuff: { schedule: { kind: buffered, size: 5, staleness: { kind: polynomial } } }
+            """);
+
+        var output = await RunAsync(file, "--seeds", "3");
+
+        Assert.Equal("better", ReadTable("table.csv")[1]["verdict"]);
+        Assert.DoesNotContain("at equal", output);
+    }
+
+    [Fact]
+    public async Task ArmsWithOneStop_AreTunedAndComparedByTheirRounds()
+    {
+        await RunAsync(_ring, "--seeds", "1", "--set", "evaluation.stop_at_accuracy=0.3", "--tune", "local.steps=1,4");
+
+        Assert.Equal("rounds_to:0.3", ReadTable("table.csv")[0]["measure"]);
+        Assert.InRange(Parse(ReadTable("tuning.csv").Single(trial => trial["status"] == "chosen")["score"]), 5, 40);
     }
 
     [Fact]

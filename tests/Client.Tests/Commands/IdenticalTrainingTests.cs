@@ -45,7 +45,7 @@ public sealed class IdenticalTrainingTests : IDisposable
         var screen = await RunStudyAsync("--tune local.clip_norm=50,100 --tune local.steps=1,5");
 
         Assert.Equal(2, screen.Split(Same).Length);
-        Assert.Contains("the best local.steps, 5, is the largest value tried", screen);
+        Assert.Contains("the best local.steps is at an end of its list", screen);
         Assert.DoesNotContain("the best local.clip_norm", screen);
     }
 
@@ -54,7 +54,7 @@ public sealed class IdenticalTrainingTests : IDisposable
     [InlineData("local.weight_decay=0.001,20", true)]
     [InlineData("algorithm.alpha=0.001,1", false)]
     public async Task Tuning_SuggestsOnlyAllowedValues(string grid, bool isSuggested) =>
-        Assert.Equal(isSuggested, (await RunStudyAsync($"--set algorithm.name=fedcm --measure test_loss --tune {grid}")).Contains("value tried", StringComparison.Ordinal));
+        Assert.Equal(isSuggested, (await RunStudyAsync($"--set algorithm.name=fedcm --measure test_loss --tune {grid}")).Contains("end of its list", StringComparison.Ordinal));
 
     private static string Unwrap(string text) => string.Join(' ', text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
 

@@ -35,12 +35,29 @@ public sealed class PaperTableTests : IDisposable
             Assert.Equal(Read($"study/{name}").Replace("\nours,", $"\n\"'{Label}\","), Read($"paper/{name}"));
         Assert.Contains(@"| =a_b, 5% \& &lt;i> |", Read("paper/table.md"));
         Assert.Contains(@"=a\_b, 5\% \& \textless{}i\textgreater{} &", Read("paper/table.tex"));
-        Assert.Contains("other metrics & f1 macro & f1 weighted", Read("paper/table.tex"));
+        Assert.Equal(options != Sweep, Read("paper/table.tex").Contains("other metrics & f1 macro & f1 weighted"));
         Assert.Contains(Label, XDocument.Parse(Read("paper/figure.svg")).Root!.Value);
-        Assert.Contains("too few seeds", Read("paper/figure.svg"));
+        Assert.Contains(options == Sweep ? "Mean of 2 seeds" : "too few seeds", Read("paper/figure.svg"));
         Assert.Contains("5% &amp; &lt;i&gt;", Read("paper/comparison.html"));
         Assert.DoesNotContain(Label, Read("paper/comparison.html"));
         Assert.Contains("vs New", (await RunAsync("compare @study --label ours=New --baseline ours")).Out);
+    }
+
+    [Fact]
+    public async Task ASweep_HasCurvesAndOneLatexRowPerArmAndBlock_UnderTheLabelsOfItsKeysAndValues()
+    {
+        await RunAsync($"run @base.yaml @ours.yaml --seeds 2 {Sweep} --vary local.clip_norm=null,0.1 --out @study");
+
+        await RunAsync("compare @study --out @paper --label local.clip_norm=C --label null=∞ --label topology.kind=graph");
+
+        var rows = Read("paper/table.tex").Split('\n').Where(line => line.Contains(" & ")).Select(line => line.Split(' ')[0]);
+        Assert.Equal(["graph", "base", "ours", "graph", "base", "ours"], rows);
+        Assert.Contains(@"\textbf{C $\infty$}", Read("paper/table.tex"));
+        var texts = XDocument.Parse(Read("paper/curves.svg")).Descendants().Select(element => element.Value);
+        Assert.Equal(
+            ["graph ring, C ∞", "graph complete, C ∞", "graph ring, C 0.1", "graph complete, C 0.1"],
+            texts.Where(text => text.StartsWith("graph ", StringComparison.Ordinal)));
+        Assert.StartsWith("identical", (await RunAsync("verify @study/study.zip --runs 1")).Out);
     }
 
     [Fact]
@@ -49,7 +66,7 @@ public sealed class PaperTableTests : IDisposable
         await RunAsync("run @base.yaml @ours.yaml --seeds 1 --out @study");
         (string Options, string Error)[] cases =
         [
-            ("mine=A --out @paper", "the arms are base, ours"), ("ours= --out @paper", "has 0 characters"),
+            ("mine=A --out @paper", "the names are base, ours"), ("ours= --out @paper", "has 0 characters"),
             ("ours=base --out @paper", "would share the name"), ("ours=A --label ours=B --out @paper", "labelled twice"),
             ("ours=A --out @study", "holds a study"),
         ];
@@ -86,7 +103,7 @@ public sealed class PaperTableTests : IDisposable
     }
 
     [Fact]
-    public async Task ATunedSweep_EndsWithItsTableAndOneFinding_AndSavesTheChosenValues()
+    public async Task ATunedSweep_EndsWithItsTableAndNotes_AndSavesTheChosenValues()
     {
         var command = $"run @base.yaml @ours.yaml --seeds 1 {Sweep} --vary data.partition.alpha=2,9 {Tuning} --out @study";
         using var screen = new CapturedText();
@@ -103,7 +120,7 @@ public sealed class PaperTableTests : IDisposable
         var table = StudyFile.Read(_folder["study"])!.Compare(_folder["study"], new());
         new StudyEnding(terminal, table, [.. Enumerable.Range(0, 30).Select(i => $"file {i} changed")]).Write();
 
-        Assert.Matches(Table + @"warning: file 0 changed\n\z", ReadLastScreen());
+        Assert.Matches(Table.Replace(@"\n\n){2}", @"\n\n?){2}") + @"\z", ReadLastScreen());
         Assert.Equal(30, $"{screen}".Split("warning: file").Length - 1);
 
         string ReadLastScreen() => string.Join('\n', $"{screen}".Split('\n').TakeLast(24));

@@ -65,8 +65,8 @@ public sealed class ReportedResultTests : IDisposable
         var single = await RunAsync(stuck);
 
         Assert.DoesNotContain("Consider stopping", study);
-        Assert.Contains("stuck learned nothing in 1 of 1 run", study);
-        Assert.DoesNotMatch("good learned nothing|warning: good", study);
+        Assert.Contains("stuck: every run learned nothing", study);
+        Assert.DoesNotMatch("good.* learned nothing|warning: good", study);
         Assert.Matches("round 5/8.*\nwarning: .* at chance level since round 1.*\nround 6/8.*\nround 7/8", single);
     }
 

@@ -70,7 +70,7 @@ public sealed class StudyCallTests : IDisposable
 
         Assert.Equal(["[3, 2] true", "[3, 2] false", "[3] true", "[3] false"], rows.Select(row => string.Join(' ', row.Setting.Values)));
         Assert.Equal(9, File.ReadLines(_folder["call/tuning.csv"]).Count());
-        Assert.Contains(notes, note => note.StartsWith("note: ", StringComparison.Ordinal) && note.Contains("alpha"));
+        Assert.Contains(notes, note => note.StartsWith("note: ", StringComparison.Ordinal) && note.Contains("the best local.clip_norm"));
     }
 
     [Fact]

@@ -93,8 +93,7 @@ public sealed class StudyCommandTests : IDisposable
         Assert.Contains("fedprox.yaml:8: tune: hyperparameter search runs only in a study", refused);
         Assert.True(code == ExitCode.Done, error);
         Assert.Contains("6 tuning runs, then 2 arms, 2 seeds: 4 runs", text);
-        Assert.Matches(@"Chosen among \d+ tuning candidates: local.learning_rate", text);
-        Assert.Matches(@"Chosen among \d+ tuning candidates: algorithm.mu", text);
+        Assert.Matches(@"(?s)local\.learning_rate.*algorithm\.mu.*\nfedprox .* (0\.001|1)\b", text);
     }
 
     [Fact]

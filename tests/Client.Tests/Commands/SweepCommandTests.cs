@@ -113,7 +113,7 @@ public sealed class SweepCommandTests : IDisposable
         Assert.Contains("""
             "setting":{"topology":"complete","data.clients":6}
             """, lines.Trim().Split('\n')[^1]);
-        Assert.Contains("Accuracy of the averaged model: ", await RunAsync(["compare", .. Runs(), "--out", _folder["figures"]]));
+        Assert.Contains("  averaged model", await RunAsync(["compare", .. Runs(), "--out", _folder["figures"]]));
         Assert.Matches("dfedavg clients 6 .*\n", await RunAsync("compare", _folder["sweep"], "--vary", "spectral_gap"));
         Assert.Contains("use one of data.clients, topology, spectral_gap, neighbourhood_distance.", (await Captured.RunAsync("compare", _folder["sweep"], "--vary", "rounds")).Error);
     }

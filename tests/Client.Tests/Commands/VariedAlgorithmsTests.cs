@@ -41,7 +41,7 @@ public sealed class VariedAlgorithmsTests : IDisposable
 
         await SucceedAsync(["run", file, .. options, "--out", _folder["review/repeated"]]);
 
-        Assert.Contains("note: one.yaml: algorithm.name=fedavg ignores the file's lambda.", notes);
+        Assert.DoesNotContain("ignores the file's", notes);
         Assert.Contains(string.Join(' ', options), File.ReadAllText(_folder["review/README.txt"]));
         Assert.DoesNotContain("alpha", File.ReadAllText(file));
         Assert.Contains("lambda: 5", File.ReadAllText(file));

@@ -56,7 +56,7 @@ public sealed class ColumnMatchingTests : TableWorkspace
         WriteSites();
         Folder.Write("train/south.csv", "a,b,label\n3,4,1\n");
         Folder.Write("test/other.csv", "a,b,label\n5,6,0\n");
-        Assert.Contains("no client is named 'other.csv'", Reject("test_path: test", Sites, Personalised));
+        Assert.Equal(0.2, LoadRaw("test_path: test", Sites, Personalised).Experiment.Evaluation.ClientTestFraction);
         Folder.Write("test/south.csv", "b,a,label\n8,7,1\n?,0,0\n10,9,0\n");
         const string Keys = "test_path: test, missing: drop";
 

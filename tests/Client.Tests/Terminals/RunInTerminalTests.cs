@@ -60,16 +60,14 @@ public sealed class RunInTerminalTests : IDisposable
 
     [Slow]
     [LinuxFact]
-    public void Study_SaysWhereItsOtherNotesAre()
+    public void Study_EndsWithItsTableAndAllNotes()
     {
-        _folder.Write("other.yaml", CompareTests.Experiment.Replace("steps: 2", "steps: 3"));
+        _folder.Write("other.yaml", CompareTests.Experiment.Replace("steps: 2", "steps: 3").Replace("rounds: 3", "rounds: 4"));
 
         using var study = Start("run small.yaml other.yaml --seeds 1");
-        Assert.Matches(@"\nFor \d (more )?notes?, see table.txt.\n", study.Finish());
-        Assert.DoesNotContain("local.steps differs", study.Screen);
 
-        using var comparison = Start("compare runs/study --all-notes");
-        Assert.Contains("local.steps differs", comparison.Finish());
+        Assert.Matches(@"(?s)\nother .*\n\nMore than one setting differs", study.Finish());
+        Assert.Contains("More than one setting differs", File.ReadAllText(_folder["runs/study/table.txt"]));
     }
 
     [LinuxFact]

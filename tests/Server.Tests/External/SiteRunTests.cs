@@ -92,8 +92,8 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
 
         var table = await Compare(ids);
         Assert.DoesNotContain("arm1 cannot", table);
-        Assert.Contains("arm2 cannot be compared with arm0: client 1 evaluated only one of them", table);
-        Assert.Contains("arm3 cannot be compared with arm0: client 1 evaluated them on different samples", table);
+        Assert.Contains("arm2: cannot be compared with arm0, because client 1 evaluated only one of them", table);
+        Assert.Contains("arm3: cannot be compared with arm0, because client 1 evaluated them on different samples", table);
     }
 
     [Fact(Timeout = 120_000)]
@@ -104,7 +104,7 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
         foreach (var (id, train) in ids.Zip([Sites["train-0.csv"], edited]))
             await Task.WhenAll(SiteFixture.Join(CreateRequest(id, 0) with { DataFile = train }), SiteFixture.Join(CreateRequest(id, 1)));
 
-        Assert.Contains("arm1 cannot be compared with arm0: client 0 trained them on different samples", await Compare(ids));
+        Assert.Contains("arm1: cannot be compared with arm0, because client 0 trained them on different samples", await Compare(ids));
     }
 
     [Fact(Timeout = 120_000)]

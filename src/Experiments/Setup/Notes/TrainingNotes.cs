@@ -19,7 +19,7 @@ internal static class TrainingNotes
         if (AlgorithmFacts.ModelCount(experiment) > 1 && !experiment.Evaluation.Personalised)
         {
             yield return $"evaluation.personalised: without it, only one of the models of {name} is evaluated; "
-                + "set it to true, with client_test_fraction: 0.2";
+                + "set it to true";
         }
     }
 

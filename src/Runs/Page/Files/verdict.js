@@ -48,13 +48,9 @@ function verdictOf({ headings, arms }, marks) {
   return element("div", "", { class: "wide", tabindex: 0, role: "region", "aria-label": "Comparison" }, made);
 }
 
-function explanationOf({ leading, folded, others, caption }) {
-  const list = texts => element("ul", "", { class: "observations" }, ...texts.map(text => element("li", text)));
-  return [
-    ...leading.length === 0 ? [] : [list(leading)],
-    ...others ? [element("details", "", {}, element("summary", others), list(folded))] : [],
-    element("p", caption),
-  ];
+function explanationOf({ notes, caption }) {
+  const list = element("ul", "", { class: "observations" }, ...notes.map(text => element("li", text)));
+  return [...notes.length === 0 ? [] : [list], element("p", caption)];
 }
 
 // A study of one arm has no verdicts.

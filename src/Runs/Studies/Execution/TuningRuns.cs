@@ -68,9 +68,17 @@ internal sealed class TuningRuns
         var trial = Search.Trial(best.Experiment, _seed, _measure);
         return (best, tuning with
         {
-            TieMargin = TuningTies.FindMargin(trial, ScoredMeasure.Choose(results, _measure), arm.TuningSeeds),
+            TieMargin = FindTieMargin(trial, ScoredMeasure.Choose(results, _measure), arm.TuningSeeds),
             Edge = GridEdges.ListRatesAtEdge(tuning, results[0].Keys).FirstOrDefault(),
         });
+    }
+
+    // Returns what two validation samples add to an accuracy. For other measures it is 0, so only equal results tie.
+    private static double FindTieMargin(Experiment trial, Measure? measure, int seeds)
+    {
+        if (measure is not { IsShare: true, IsOnTrainingData: false } || !measure.Column.EndsWith("accuracy", StringComparison.Ordinal))
+            return 0;
+        return ExperimentSetup.LoadData(trial).Test is { IsText: false, Count: > 0 and var count } ? 2.0 / count / seeds : 0;
     }
 
     private List<PlannedRun> PlanTrials(PlannedArm arm, IEnumerable<Candidate> candidates) =>

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Starling.Training.Evaluation;
 
 namespace Starling.Runs.Studies.Notes;
 
@@ -9,13 +8,14 @@ internal static partial class FindingNotes
     // A table has its own note on these, which compares the arms and depends on the metric. It does not use the best models.
     private static readonly string[] _comparedTopics =
     [
-        Topics.ChangedInputs, Topics.Diverged, Topics.MissedUpdates, Topics.Overrides, Topics.UnusedModel, Topics.BestModel,
+        Topics.ChangedInputs, Topics.Diverged, Topics.MissedUpdates, Topics.Overrides, Topics.BestModel,
         DataObservations.RareClasses.Name, LearningObservations.Exploded.Name, LearningObservations.NoBetterThanOneClass.Name,
     ];
 
     /// <summary>Returns the notes, the most serious first. Advice on single runs is left out.</summary>
     /// <param name="comparisons">The comparison of each setting.</param>
-    public static IEnumerable<StudyNote> Collect(IReadOnlyList<ArmComparison> comparisons)
+    /// <param name="hasObstacle">Whether the table already says why an arm gets no verdict.</param>
+    public static IEnumerable<string> Collect(IReadOnlyList<ArmComparison> comparisons, bool hasObstacle)
     {
         var all = from comparison in comparisons
                   from arm in comparison.Arms
@@ -25,9 +25,11 @@ internal static partial class FindingNotes
         var notes = from one in runs
                     from finding in one.Run.Manifest.Findings
                     where finding.Severity != Severities.Advice && !_comparedTopics.Contains(finding.Topic)
+                    where finding.Topic != Topics.UnusedModel || !(hasObstacle || one.Run.IsScoredOnSiteModels)
                     group new Occurrence(one.Arm, one.Run, finding) by Identify(finding, one.Run) into same
+                    orderby same.First().Finding.Severity != Severities.Misleading
                     select Describe([.. same], runs.Length);
-        return notes.Concat(DescribeImbalance(comparisons[0], runs)).OrderBy(note => note.Rank);
+        return DescribeImbalance(comparisons[0], runs).Concat(notes);
     }
 
     private static string Identify(RunFinding finding, StudyRun run)
@@ -43,7 +45,7 @@ internal static partial class FindingNotes
 
     private static string RemoveNumbers(string text) => string.Concat(text.Where(char.IsLetter));
 
-    private static StudyNote Describe(Occurrence[] occurrences, int runs)
+    private static string Describe(Occurrence[] occurrences, int runs)
     {
         var (arm, run, finding) = occurrences[0];
 
@@ -61,20 +63,17 @@ internal static partial class FindingNotes
             text += $" The numbers are those of {arm.Name} with {setting}seed {run.Seed}.";
         }
 
-        return new(finding.Severity == Severities.Misleading ? NoteRank.Invalid : NoteRank.Warning, text);
+        return text;
     }
 
-    private static IEnumerable<StudyNote> DescribeImbalance(ArmComparison comparison, ArmRun[] runs)
+    private static IEnumerable<string> DescribeImbalance(ArmComparison comparison, ArmRun[] runs)
     {
-        if (comparison.Options.HasSelectedMeasure || !comparison.Measure.IsPlainAccuracy)
-            yield break;
-        var complete = runs.Select(one => one.Run).Where(run => !run.IsDiverged).ToArray();
-        if (!complete.Any(run => run.Manifest.HasDominantClass) || !complete.All(run => run.Evaluated.Contains(ClassBalance.Column)))
-            yield break;
-        yield return new(
-            NoteRank.Invalid,
-            "One class dominates, so the accuracy favours models that miss the others. To weight all classes equally, use "
-            + $"`starling compare DIR --measure {ClassBalance.Column}`.");
+        var isPlain = !comparison.Options.HasSelectedMeasure && comparison.Measure.IsPlainAccuracy;
+        if (isPlain && runs.Any(one => one.Run.Manifest.HasDominantClass))
+        {
+            yield return "One class dominates, so the accuracy favours models that miss the others. Not all of these runs record the "
+                + "balanced accuracy of the models that are used; repeat them in a new directory.";
+        }
     }
 
     [GeneratedRegex(@"(?<=^Client \d+) \(.*?\)(?= declined| was rejected)")]

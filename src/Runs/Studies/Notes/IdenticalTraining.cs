@@ -7,25 +7,24 @@ internal static class IdenticalTraining
     private const int MaxNamed = 6;
 
     /// <summary>Returns a note for each group of arms that agree.</summary>
-    public static IEnumerable<StudyNote> CompareArms(ArmComparison comparison) =>
+    public static IEnumerable<string> CompareArms(ArmComparison comparison) =>
         from same in RunAgreement.FindGroups(comparison.Arms, comparison.RunsOf, comparison.Measure)
-        select Warn($"{JoinNames(same.Select(arm => arm.Name))} {Same}; check that the keys in which they differ take effect.");
+        select $"{JoinNames(same.Select(arm => arm.Name))} {Same}; check that the keys in which they differ take effect.";
 
     /// <summary>Returns a note for each group of settings in which an arm agrees with itself.</summary>
-    public static IEnumerable<StudyNote> CompareSettings(SweepComparison sweep) =>
+    public static IEnumerable<string> CompareSettings(SweepComparison sweep) =>
         from arm in sweep.Results.Select(result => result.Arm).GroupBy(arm => arm.Name)
         let trained = arm.DistinctBy(one => one.Setting.Without(one.UnusedKeys))
         from same in RunAgreement.FindGroups(trained, one => one.Runs, sweep.Measure)
         group arm.Key by DescribeSettings([.. same.Select(one => one.Setting.Without(one.UnusedKeys))]) into arms
-        select Warn($"{JoinNames(arms)}: {arms.Key} {Same}; check that these values take effect.");
+        select $"{JoinNames(arms)}: {arms.Key} {Same}; check that these values take effect.";
 
     /// <summary>Returns a note for each tuned key without an effect, and for each other group of candidates that agree.</summary>
-    public static IEnumerable<StudyNote> CompareCandidates(IEnumerable<Arm> arms) =>
+    public static IEnumerable<ArmNote> CompareCandidates(IEnumerable<Arm> arms) =>
         from arm in arms
         where arm.Origin?.Tuning is not null
         from text in DescribeCandidates(arm.Origin!.Tuning!)
-        group arm.Name by text into names
-        select Warn($"{JoinNames(names)}: {names.Key}.");
+        select new ArmNote(arm, $"{text}.");
 
     private static IEnumerable<string> DescribeCandidates(TuningResult tuning)
     {
@@ -64,6 +63,4 @@ internal static class IdenticalTraining
         string[] all = [.. names.Distinct()];
         return all.Length > MaxNamed ? TextLayout.ShortenList(all, MaxNamed) : RunInput.JoinLabels(all);
     }
-
-    private static StudyNote Warn(string text) => new(NoteRank.Warning, text);
 }

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace Starling.Runs.Studies.Records;
 
 /// <summary>One combination of the values that a sweep varies. Two settings are equal if they have the same values.</summary>
@@ -7,11 +9,16 @@ internal sealed record Setting(IReadOnlyDictionary<string, string> Values)
     /// <summary>The names of the values that runs record about their problem.</summary>
     public const string LabelDistance = "label_distance", SpectralGap = "spectral_gap", NeighbourhoodDistance = "neighbourhood_distance";
 
+    private readonly string[] _labels = [.. Values.Values.Select(value => Escapes.OneLine(SearchedKey.LabelOf(value)))];
+
     /// <summary>The setting of every arm in a study that is not a sweep.</summary>
     public static Setting None { get; } = new(new Dictionary<string, string>());
 
+    /// <summary>The user's names for keys and values.</summary>
+    public IReadOnlyDictionary<string, string> Aliases { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
     /// <summary>The values as tables show them, such as "0.1" or "ring".</summary>
-    public IReadOnlyList<string> Labels { get; } = [.. Values.Values.Select(value => Escapes.OneLine(SearchedKey.LabelOf(value)))];
+    public IReadOnlyList<string> Labels => Array.ConvertAll(_labels, label => Aliases.GetValueOrDefault(label, label));
 
     /// <summary>The keys as tables show them, such as "alpha" for data.partition.alpha.</summary>
     public IReadOnlyList<string> Names
@@ -19,7 +26,8 @@ internal sealed record Setting(IReadOnlyDictionary<string, string> Values)
         get
         {
             string[] names = [.. Values.Keys.Select(ExperimentLabels.ShortenKey)];
-            return names.Distinct().Count() == names.Length ? names : [.. Values.Keys];
+            var areDistinct = names.Distinct().Count() == names.Length;
+            return [.. Values.Keys.Zip(names, (key, name) => Aliases.GetValueOrDefault(key, areDistinct ? name : key))];
         }
     }
 
@@ -31,7 +39,8 @@ internal sealed record Setting(IReadOnlyDictionary<string, string> Values)
     public string Qualify(string arm) => Values.Count == 0 ? arm : $"{arm} ({this})";
 
     /// <summary>Returns the setting without some of its keys.</summary>
-    public Setting Without(IReadOnlyList<string> keys) => new(Values.Where(value => !keys.Contains(value.Key)).ToDictionary());
+    public Setting Without(IReadOnlyList<string> keys) =>
+        new(Values.Where(value => !keys.Contains(value.Key)).ToDictionary()) { Aliases = Aliases };
 
     public bool Equals(Setting? other) =>
         other?.Values.Count == Values.Count && Values.All(value => other.Values.GetValueOrDefault(value.Key) == value.Value);

@@ -1,6 +1,6 @@
 namespace Starling.Runs.Studies.Tables;
 
-/// <summary>The columns for derived defaults that differ between the arms or settings of a table.</summary>
+/// <summary>The columns for tuned keys, and for derived defaults that differ between arms or settings.</summary>
 internal static class DerivedColumns
 {
     /// <summary>Returns their dotted keys. Varied and tuned keys have their own columns.</summary>
@@ -11,6 +11,14 @@ internal static class DerivedColumns
         var differing = Configuration.Differing([.. arms.Select(arm => arm.Keys)]);
         return [.. arms.SelectMany(arm => DerivedValues.ListForSteps(arm.Keys)).Intersect(differing).Except(shown)];
     }
+
+    /// <summary>Returns the keys that were tuned in some arm.</summary>
+    public static IEnumerable<string> ListTunedKeys(IEnumerable<ArmResult> results) =>
+        results.SelectMany(result => result.Arm.Origin?.TunedKeys ?? []).Distinct();
+
+    /// <summary>Returns the value that tuning chose for an arm, or null.</summary>
+    public static string? FormatChoice(Arm arm, string key) =>
+        arm.Origin?.Tuning?.Chosen.GetValueOrDefault(key) is { } value ? Escapes.OneLine(value) : null;
 
     /// <summary>Returns the key without its top-level section.</summary>
     public static string GetTitle(string key) => key[(key.IndexOf('.', StringComparison.Ordinal) + 1)..];

@@ -6,8 +6,8 @@ internal interface IStudyTable
     /// <summary>The rows of table.csv, in order.</summary>
     IReadOnlyList<ArmResult> Results { get; }
 
-    /// <summary>All notes, in the order of the files.</summary>
-    IReadOnlyList<StudyNote> RankedNotes { get; }
+    /// <summary>The doubts about the results, the most serious first.</summary>
+    IReadOnlyList<string> Notes { get; }
 
     /// <summary>Explains the numbers.</summary>
     string Caption { get; }

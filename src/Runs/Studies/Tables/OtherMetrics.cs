@@ -14,7 +14,8 @@ internal sealed class OtherMetrics
             return;
         var runs = results.SelectMany(result => result.Arm.Runs).ToArray();
         var compared = results[0].Row.Measure.Metric;
-        var others = Measure.SelectRequested(runs.SelectMany(run => run.Evaluated).Distinct()).Where(one => one.Column != compared.Column);
+        var others = Measure.SelectRequested(runs.SelectMany(run => run.Evaluated).Distinct())
+            .Where(one => one.Column != compared.Column && one.OfNodes != compared);
         AddTable("other metrics", others.Select(measure =>
             CreateColumn(measure.Title, result => FormatCell(result.Comparison.ScoreOther(result.Arm, measure), measure))));
 
@@ -54,11 +55,10 @@ internal sealed class OtherMetrics
     /// <summary>Puts the tables below the main one. Together they are one box, so that a paper can scale them with \resizebox.</summary>
     public string StackLatex(string main)
     {
-        const string Preamble = @"% \usepackage{booktabs}";
         if (!Tables.Any())
-            return $"{Preamble}\n{main}";
+            return $"{SweepLatex.Preamble}\n{main}";
         var tables = string.Join(" \\\\ \\addlinespace[1em]\n", Tables.Select(WriteLatex).Prepend(main));
-        return string.Join('\n', Preamble, @"\begin{tabular}{@{}c@{}}", tables, @"\end{tabular}");
+        return string.Join('\n', SweepLatex.Preamble, @"\begin{tabular}{@{}c@{}}", tables, @"\end{tabular}");
     }
 
     private static string WriteLatex(List<string[]> columns)

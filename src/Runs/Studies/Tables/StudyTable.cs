@@ -5,16 +5,14 @@ internal sealed class StudyTable : IStudyTable
 {
     private const int Width = 79;
 
-    // A table that is wider than this loses its last columns, down to LeastColumns.
-    private const int TableWidth = 88;
-    private const int LeastColumns = 5;
+    // The columns of a wider table continue below it.
+    private const int TableWidth = 100;
 
     // A long name of the baseline does not fit a page twice.
     private const int MaxLatexHeading = 30;
 
     private readonly StudyNumbers _numbers;
-    private readonly StudyNote[] _notes;
-    private readonly Column[] _columns;
+    private readonly string[] _remarks;
 
     /// <summary>Makes the table of a comparison.</summary>
     /// <param name="comparison">The arms.</param>
@@ -22,30 +20,8 @@ internal sealed class StudyTable : IStudyTable
     public StudyTable(ArmComparison comparison, params IReadOnlyList<string> remarks)
     {
         (Comparison, _numbers, Differences) = (comparison, new(comparison), ArmDifferences.FindForTable(comparison));
-        var notes = new StudyNotes(comparison, _numbers);
-        _notes = [.. notes.All(), .. StudyNote.RankAll(NoteRank.Invalid, remarks)];
-        Caption = notes.Caption();
-        var (baseline, several) = (comparison.Rows[0], comparison.Rows.Count > 1);
-        Column bytes = comparison.Options.At == Budget.BytesUp
-            ? new("bytes up", IsText: false, row => Times(row.BytesUp, baseline.BytesUp))
-            : new("bytes", IsText: false, row => Times(row.Bytes, baseline.Bytes));
-        Column?[] columns =
-        [
-            new("", IsText: true, row => Escapes.OneLine(row.Name)),
-            new(comparison.Measure.Title, IsText: false, Result),
-            several ? new($"vs {Escapes.OneLine(baseline.Name)}", IsText: false, Difference) : null,
-            several ? new("", IsText: true, row => row.Wording) : null,
-            .. DerivedColumns.ListKeys(comparison.Results).Select(CreateDerivedColumn),
-        ];
-        Column?[] costs =
-        [
-            comparison.Target is null ? null : new($"to {_numbers.Target}", IsText: false, Reached) { MayBeBound = true },
-            baseline.Bytes is null || !several ? null : bytes,
-            baseline.Gradients is null || !several ? null : new("grads", IsText: false, row => Times(row.Gradients, baseline.Gradients)),
-        ];
-
-        // The costs of whole runs would be mistaken for those until the target.
-        _columns = [.. columns.Concat(comparison.Measure.Goal is null ? costs : []).OfType<Column>()];
+        _remarks = [.. remarks];
+        Caption = Captions.DescribeStudy(comparison, _numbers);
     }
 
     /// <summary>Groups runs into arms and compares them; null if no run has ended.</summary>
@@ -62,48 +38,31 @@ internal sealed class StudyTable : IStudyTable
     public IReadOnlyList<ArmDifference> Differences { get; }
 
     /// <summary>Names of the columns.</summary>
-    public IEnumerable<string> Headings => _columns.Select(column => column.Heading);
+    public IEnumerable<string> Headings => Columns.Select(column => column.Heading);
 
     /// <summary>The cells of a row.</summary>
-    public IEnumerable<string> Cells(ArmRow row) => _columns.Select(column => column.Cell(row));
+    public IEnumerable<string> Cells(ArmRow row) => Columns.Select(column => column.Cell(row));
 
     /// <summary>Returns the cells for a terminal or a page, with <see cref="ArmRow.BoundSign"/>.</summary>
-    public string[] ListShownCells(ArmRow row) => [.. _columns.Select(one => (one.MayBeBound ? row.BoundSign : "") + one.Cell(row))];
+    public string[] ListShownCells(ArmRow row) => [.. Columns.Select(one => (one.MayBeBound ? row.BoundSign : "") + one.Cell(row))];
 
-    /// <summary>The differences and all other notes, one sentence each.</summary>
-    public IReadOnlyList<string> Notes => [.. RankedNotes.Select(note => note.Text)];
+    public IReadOnlyList<string> Notes => field ??= [.. CollectNotes()];
 
-    public IReadOnlyList<StudyNote> RankedNotes =>
-    [
-        .. UnscoredRounds.Collect([Comparison], _numbers),
-        .. from difference in Differences
-           select new StudyNote(NoteRank.Detail, difference.Describe(Comparison.Arms)) { Difference = difference.Name },
-        .. _notes,
-        .. StudyNote.RankAll(NoteRank.Result, DescribesTuning ? Search.Choices(Comparison.Arms) : []),
-        .. DescribesTuning ? IdenticalTraining.CompareCandidates(Comparison.Arms) : [],
-        .. StudyNote.RankAll(NoteRank.Confounded, DescribesTuning ? Search.Caveats(Comparison.Arms) : []),
-        .. StudyNote.RankAll(NoteRank.Provisional, DescribesTuning ? TuningTies.Describe(Comparison.Arms) : []),
-    ];
-
-    /// <summary>Whether the notes include the results of the study's hyperparameter search.</summary>
+    /// <summary>Whether the table includes the results of the study's hyperparameter search.</summary>
     public bool DescribesTuning { get; init; }
 
     /// <summary>Explains the numbers.</summary>
     public string Caption { get; }
 
-    /// <summary>The table, its notes and its caption, for a terminal. The differences of more than two arms are columns.</summary>
+    private Column[] Columns => field ??= [.. ListColumns()];
+
+    /// <summary>The table, its notes and its caption, for a terminal.</summary>
     public override string ToString()
     {
-        var columns = _columns;
-        while (columns.Length > LeastColumns && !columns[^1].IsRequired && WidthOf(columns) > TableWidth)
-            columns = columns[..^1];
-        var hasKeyTables = Comparison.Rows.Count > 2;
-        var keys = hasKeyTables ? KeyTables() : [];
-        var notes = RankedNotes.Where(note => !hasKeyTables || note.Difference is null).Select(note => note.Text);
         IEnumerable<string>[] paragraphs =
         [
-            Lines(columns), .. new OtherMetrics(Results).ListTables(), .. keys.Select(Lines),
-            notes.SelectMany(note => LineWrapping.WrapProse(note, Width, indent: 2)), LineWrapping.WrapProse(Caption, Width, indent: 0),
+            .. SplitToFit(Columns[0], Columns[1..]).Select(Lines), .. new OtherMetrics(Results).ListTables(), .. KeyTables().Select(Lines),
+            Notes.SelectMany(note => LineWrapping.WrapProse(note, Width, indent: 2)), LineWrapping.WrapProse(Caption, Width, indent: 0),
         ];
         return string.Join("\n\n", paragraphs.Where(lines => lines.Any()).Select(lines => string.Join('\n', lines))) + "\n";
     }
@@ -114,7 +73,7 @@ internal sealed class StudyTable : IStudyTable
     {
         var lines = Comparison.Rows.Select(Cells).Prepend(Headings)
             .Select(cells => $"| {string.Join(" | ", cells.Select(Escapes.Markdown))} |").ToList();
-        lines.Insert(1, $"|{string.Concat(_columns.Select(column => column.IsText ? "---|" : "--:|"))}");
+        lines.Insert(1, $"|{string.Concat(Columns.Select(column => column.IsText ? "---|" : "--:|"))}");
         var others = new OtherMetrics(Results).WriteMarkdown();
         return $"{string.Join('\n', lines)}\n\n{others}{string.Join(" \n", Notes.Append(Caption).Select(Escapes.Markdown))}\n";
     }
@@ -124,7 +83,7 @@ internal sealed class StudyTable : IStudyTable
     {
         var best = Comparison.Rows.Where(row => row is { Mean: not null, Obstacle: null })
             .MaxBy(row => row.Measure.IsMaximised ? row.Mean : -row.Mean);
-        Column[] columns = [_columns[0], .. _columns.Where(column => column.Heading is not ("" or "bytes" or "bytes up" or "grads"))];
+        Column[] columns = [Columns[0], .. Columns.Where(column => column.Heading is not ("" or "bytes" or "bytes up" or "grads"))];
         var rows = Comparison.Rows.Select(row => string.Join(" & ", columns.Select((column, i) => LatexCell(row, column, i, row == best))));
         if (Comparison.Rows.Count > 1 && columns[2].Heading.Length > MaxLatexHeading)
             columns[2] = columns[2] with { Heading = "vs baseline" };
@@ -141,30 +100,78 @@ internal sealed class StudyTable : IStudyTable
         return $"{new OtherMetrics(Results).StackLatex(main)}\n{comments}";
     }
 
-    private Column CreateDerivedColumn(string key) => new(DerivedColumns.GetTitle(key), IsText: false, row =>
-        DerivedColumns.FormatCell(Results.First(result => ReferenceEquals(result.Row, row)).Arm, key) ?? NumberFormat.Missing)
+    private IEnumerable<string> CollectNotes()
     {
-        IsRequired = true,
-    };
+        var notes = new StudyNotes([Comparison], Results, Comparison.Arms[0].Name);
+        return
+        [
+            .. notes.ListFaults(),
+            .. _remarks,
+            .. StudyNotes.DescribeExcluded(Comparison.Arms.Sum(arm => arm.Runs.Count - Comparison.RunsOf(arm).Count)),
+            .. DescribesTuning ? notes.DescribeTuning() : [],
+            .. notes.DescribeLength(),
+            .. StudyNotes.AdviseSeeds(Comparison),
+        ];
+    }
+
+    private IEnumerable<Column> ListColumns()
+    {
+        var (baseline, several) = (Results[0], Results.Count > 1);
+        var costs = CostCells.List(Comparison.Options);
+        Column?[] columns =
+        [
+            new("", IsText: true, row => Escapes.OneLine(row.Name)),
+            new(Comparison.Measure.Title, IsText: false, Result),
+            several ? new($"vs {Escapes.OneLine(baseline.Row.Name)}", IsText: false, Difference) : null,
+            several ? new("", IsText: true, row => row.Wording) : null,
+            .. costs.Select(cost => CreateColumn($"at equal {cost.Title}", one => CostCells.FormatAtEqualCost(one, cost.Budget, _numbers))),
+            CreateColumn(StudyNumbers.NameOtherModels(Comparison.Measure), result =>
+                Comparison.ScoreOtherModels(result.Arm) is { } others ? _numbers.Summary(others) : null),
+            .. DerivedColumns.ListKeys(Results).Select(key =>
+                CreateColumn(DerivedColumns.GetTitle(key), result => DerivedColumns.FormatCell(result.Arm, key))),
+            .. DerivedColumns.ListTunedKeys(DescribesTuning ? Results : []).Select(key =>
+                CreateColumn(key, result => DerivedColumns.FormatChoice(result.Arm, key))),
+        ];
+        Column?[] ofWholeRuns =
+        [
+            Comparison.Target is null ? null : new($"to {_numbers.Target}", IsText: false, FormatTarget) { MayBeBound = true },
+            .. from cost in costs
+               where several && Comparison.Spent(baseline.Arm, cost.Budget) is not null
+               select CreateColumn(cost.Title, result => CostCells.FormatRatio(CostCells.FindRatio(result, baseline, cost.Budget))),
+        ];
+
+        // The costs of whole runs would be mistaken for those until the target.
+        return columns.Concat(Comparison.Measure.Goal is null ? ofWholeRuns : []).OfType<Column>();
+    }
+
+    // Returns null if no arm has a cell.
+    private Column? CreateColumn(string heading, Func<ArmResult, string?> format)
+    {
+        var cells = Results.ToDictionary(result => (object)result.Row, format, ReferenceEqualityComparer.Instance);
+        return cells.Values.Any(cell => cell is not null) ? new(heading, IsText: false, row => cells[row] ?? NumberFormat.Missing) : null;
+    }
 
     // There is no column of verdicts, so what replaces a verdict goes into that of the differences.
     private static string LatexCell(ArmRow row, Column column, int place, bool isBest) => (place, Escapes.Latex(column.Cell(row))) switch
     {
         (1, var result) when isBest && row.Verdict == "better" => $"\\textbf{{{result}}}",
         (2, "") when row.Obstacle is { } obstacle => obstacle.Reason,
-        (2, var difference) when row.HasTooFewSeeds(row.Difference) => $"{difference} ({row.Wording})",
+        (2, var difference) when row.HasTooFewSeeds => $"{difference} ({row.Wording})",
         (2, var difference) when row is { Obstacle: not null, Difference: not null } => $"{difference} ({row.Wording})",
         (_, var cell) => cell,
     };
 
+    private List<Column[]> KeyTables() => SplitToFit(
+        Columns[0] with { Heading = "differences" },
+        Differences.Select(key => new Column(key.Name, IsText: true, row => key.Values[Comparison.Rows.ToList().IndexOf(row)])));
+
     // As many tables as it takes to fit the width.
-    private List<Column[]> KeyTables()
+    private List<Column[]> SplitToFit(Column names, IEnumerable<Column> columns)
     {
-        var (tables, names) = (new List<Column[]>(), _columns[0] with { Heading = "differences" });
-        var places = Comparison.Rows.Index().ToDictionary(row => (object)row.Item, row => row.Index, ReferenceEqualityComparer.Instance);
-        foreach (var column in Differences.Select(key => new Column(key.Name, IsText: true, row => key.Values[places[row]])))
+        List<Column[]> tables = [];
+        foreach (var column in columns)
         {
-            if (tables.Count > 0 && WidthOf([.. tables[^1], column]) <= TableWidth)
+            if (tables.Count > 0 && (column.Heading == "" || WidthOf([.. tables[^1], column]) <= TableWidth))
                 tables[^1] = [.. tables[^1], column];
             else
                 tables.Add([names, column]);
@@ -180,13 +187,6 @@ internal sealed class StudyTable : IStudyTable
         return [lines[0], new string('─', lines.Max(line => line.Length)), .. lines[1..]];
     }
 
-    private static string Times(double? spent, double? baseline) => (baseline is 0 ? null : spent / baseline) switch
-    {
-        null => "–",
-        double ratio and > 0 and < 0.2 => $"×{NumberFormat.Number(ratio, 2)}",
-        double ratio => $"×{NumberFormat.Fixed(ratio, 1)}",
-    };
-
     private string Result(ArmRow row) => row switch
     {
         { Results: { } results } => _numbers.Summary(results),
@@ -197,14 +197,20 @@ internal sealed class StudyTable : IStudyTable
     private string Difference(ArmRow row) => row switch
     {
         { Unusable: { } runs } => runs.ToString(),
-        { Difference: { } difference } => _numbers.Signed(difference, withInterval: !row.HasTooFewSeeds(difference)),
+        { Difference: { } difference } => _numbers.Signed(difference, withInterval: !row.HasTooFewSeeds),
         _ => "",
     };
 
+    // Under a time limit, the rounds of different schedules say nothing about speed.
+    private string FormatTarget(ArmRow row) => Comparison.HasTimeLimit
+        ? (double.IsFinite(row.SecondsToTarget) ? NumberFormat.Duration(row.SecondsToTarget, 3) : "–") + CountReached(row)
+        : Reached(row);
+
+    private static string CountReached(ArmRow row) => row.Reached == row.Seeds ? "" : $" ({row.Reached}/{row.Seeds})";
+
     /// <summary>The median rounds to the target, and how many runs reached it unless all did.</summary>
     public static string Reached(ArmRow row) =>
-        (double.IsFinite(row.RoundsToTarget) ? NumberFormat.Count(row.RoundsToTarget) : "–")
-        + (row.Reached == row.Seeds ? "" : $" ({row.Reached}/{row.Seeds})");
+        (double.IsFinite(row.RoundsToTarget) ? NumberFormat.Count(row.RoundsToTarget) : "–") + CountReached(row);
 
     private int WidthOf(Column[] columns) =>
         columns.Sum(column => Comparison.Rows.Select(column.Cell).Append(column.Heading).Max(cell => cell.Length) + 2) - 2;
@@ -212,7 +218,5 @@ internal sealed class StudyTable : IStudyTable
     private sealed record Column(string Heading, bool IsText, Func<ArmRow, string> Cell)
     {
         public bool MayBeBound { get; init; }
-
-        public bool IsRequired { get; init; }
     }
 }

@@ -3,6 +3,8 @@ namespace Starling.Runs.Studies.Tables;
 /// <summary>Writes the table of a sweep as LaTeX, and arranges it to fit the width of a page.</summary>
 internal static class SweepLatex
 {
+    public const string Preamble = @"% \usepackage{booktabs}";
+
     // In characters. At 10 points, 100 of them take about 170 mm.
     private const int MaxWidth = 100, ColumnGap = 3;
 
@@ -42,7 +44,7 @@ internal static class SweepLatex
 
     private static string WriteRow(SweepRow row)
     {
-        List<string> cells = [(row.IsDetail ? @"\quad " : "") + Escapes.Latex(row.Name)];
+        List<string> cells = [Escapes.Latex(row.Name)];
         var rules = "";
         foreach (var (text, start, count) in row.ListSpans())
         {
@@ -60,16 +62,10 @@ internal static class SweepLatex
         .SelectMany(row => row.MeasureCells().Prepend(row.Name.Length).Index())
         .GroupBy(cell => cell.Index).Sum(column => ColumnGap + column.Max(cell => cell.Item));
 
-    // The heading of a detail has the name of its arm above its own.
     private static SweepBlock Transpose(SweepBlock block)
     {
-        SweepRow[] columns = [.. block.Head.Skip(1), .. block.Rows];
-        var owners = columns.Select((_, i) => columns.Take(i + 1).Last(column => !column.IsDetail).Name);
-        List<SweepRow> head = [new(block.Head[0].Name, [.. owners])];
-        if (columns.Any(column => column.IsDetail))
-            head.Add(new("", Array.ConvertAll(columns, column => column.IsDetail ? column.Name : "")));
-        var rows = block.Head[0].Cells.Select((value, i) => new SweepRow(value, Array.ConvertAll(columns, column => column.Cells[i])));
-        return new(block.Title, head, [.. rows]);
+        var rows = block.Head[0].Cells.Select((value, i) => new SweepRow(value, [.. block.Rows.Select(column => column.Cells[i])]));
+        return new(block.Title, [new(block.Head[0].Name, [.. block.Rows.Select(column => column.Name)])], [.. rows]);
     }
 
     private static IEnumerable<SweepBlock> Split(SweepBlock block, int columns)

@@ -9,13 +9,8 @@ internal static class GridEdges
 
     /// <summary>Returns advice if the chosen value of a key is the largest or the smallest, and going further can help.</summary>
     /// <param name="keys">The keys of the arm's experiment, which select the kinds of its sections.</param>
-    public static string? Describe(TuningResult tuning, string key, IReadOnlyDictionary<string, string> keys)
-    {
-        if (FindEdge(tuning, key, keys) is not var (outer, inner))
-            return null;
-        var advice = outer > inner ? "largest value tried; try larger values" : "smallest value tried; try smaller values";
-        return $"the best {key}, {tuning.Chosen[key]}, is the {advice}.";
-    }
+    public static string? Describe(TuningResult tuning, string key, IReadOnlyDictionary<string, string> keys) =>
+        FindEdge(tuning, key, keys) is null ? null : $"the best {key} is at an end of its list; try values beyond it.";
 
     /// <summary>Returns the learning rates whose chosen value is at an edge.</summary>
     public static IEnumerable<string> ListRatesAtEdge(TuningResult tuning, IReadOnlyDictionary<string, string> keys) =>

@@ -20,6 +20,9 @@ internal static class StudyPackage
     public static IReadOnlyList<string> Results { get; } =
         ["table.txt", "table.md", "table.tex", "table.csv", "runs.csv", "figure.svg", "figure.pdf"];
 
+    /// <summary>The files that a sweep has besides.</summary>
+    public static IReadOnlyList<string> Curves { get; } = ["curves.svg", "curves.pdf"];
+
     /// <summary>Packs a study that is complete.</summary>
     /// <param name="folder">Its folder.</param>
     /// <param name="study">Its study.json.</param>
@@ -32,7 +35,7 @@ internal static class StudyPackage
         using var file = new AtomicFile(Path.Combine(folder, Name));
         using (var zip = new ZipArchive(file.Stream, ZipArchiveMode.Create, leaveOpen: true))
         {
-            foreach (var name in Results.Prepend(StudyFile.Name))
+            foreach (var name in Results.Concat(study.Varied is null ? [] : Curves).Prepend(StudyFile.Name))
                 Add(zip, name, Path.Combine(folder, name));
             foreach (var run in study.Arms.SelectMany(arm => arm.Runs).DistinctBy(run => run.Folder))
             {

@@ -9,7 +9,6 @@ internal static class TestTables
     /// <param name="source">The samples, whose clients are files.</param>
     /// <param name="tests">The tables of its test set, in order.</param>
     /// <param name="needsClients">Whether the run evaluates each client on its own test samples.</param>
-    /// <exception cref="InputException">It does, but no table belongs to a client.</exception>
     public static SourceData AssignClients(SourceData source, IReadOnlyList<ClientSamples> tests, bool needsClients)
     {
         var names = source.ClientNames!;
@@ -24,12 +23,10 @@ internal static class TestTables
             };
         }
 
-        if (!needsClients || unowned.Length == 0)
+        if (!needsClients || unowned.Length == 0 || source.TestOwners is null)
             return source;
         var message = $"data.test_path: no client is named {Names.List(unowned, "files")}, so evaluation.personalised cannot use "
             + $"these samples; name test files like the training files {Names.List(names, "files")}.";
-        if (source.TestOwners is null)
-            throw new InputException(message);
         return source with { Notes = [.. source.Notes, message] };
     }
 }

@@ -91,10 +91,6 @@ public sealed class PersonalEvaluationTests : IDisposable
         AssertRefused("evaluation.client_test_fraction: the dataset already has per-client test samples", data, Personalised);
     }
 
-    [Fact]
-    public void WithoutTestSamples_ItIsRefused() =>
-        AssertRefused("evaluation.personalised: clients have no test samples of their own;", "evaluation.personalised=true");
-
     private static void AssertRefused(string message, params string[] sets) => Assert.StartsWith(
         message, Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of("fedavg", sets))).Message);
 

@@ -32,7 +32,7 @@ public sealed class CoverageTests
         Assert.InRange(studies.Average(study => study.Zip(effects, Covers).All(covers => covers) ? 1 : 0), 0.85, 0.95 - Margin);
         Assert.Equal(
             "The 5 verdicts hold jointly at 95 % (Holm). Each interval on its own has at least that confidence.",
-            StudyNotes.DescribeConfidence(5, StudyFile.FirstLevel));
+            Captions.DescribeConfidence(5, StudyFile.FirstLevel));
     }
 
     private static bool Covers(PairedDifference difference, double effect) => difference.Low <= effect && effect <= difference.High;

@@ -18,8 +18,11 @@ public sealed class PartsSetupTests
 
         Assert.Equal((shared, personal), (Names(setup.Problem.Layout), Names(setup.Problem.Parts!.Layout.Personal.Layout)));
         Assert.Equal(setup.Experiment.Model, ExperimentFile.Parse(setup.File.Text, "digits.yaml").Model);
-        Assert.Equal(["model.parts"], ExternalConfiguration.LaterKeys(setup));
-        Assert.Equal(personal != "", setup.Notes.Any(note => note.Contains("evaluation.personalised", StringComparison.Ordinal)));
+        Assert.Equal(["model.parts"], ExternalConfiguration.LaterKeys(setup).Except(["evaluation.personalised"]));
+
+        // With shared and frozen, the keys do not show whether a personal part is left.
+        var asksForIt = setup.Notes.Any(note => note.Contains("evaluation.personalised", StringComparison.Ordinal));
+        Assert.Equal((personal != "" && !parts.Contains("frozen"), parts.Contains("frozen")), (setup.Experiment.Evaluation.Personalised, asksForIt));
     }
 
     [Theory]

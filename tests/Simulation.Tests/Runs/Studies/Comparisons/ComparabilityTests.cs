@@ -17,7 +17,8 @@ public sealed class ComparabilityTests : IDisposable
 
         var table = new StudyTable(new([Arm("a", 0.5, common), Arm("b", 0.7, keys + common.Replace("data:\n", ""))], new()));
 
-        Assert.Equal(expected, Assert.Single(table.Notes));
+        Assert.Equal(expected, Assert.Single(table.Differences).Describe(table.Comparison.Arms));
+        Assert.Empty(table.Notes);
         Assert.Equal("better", table.Comparison.Rows[1].Verdict);
     }
 
@@ -89,7 +90,7 @@ public sealed class ComparabilityTests : IDisposable
         Arm[] arms =
         [
             Arm("short", seed => [.. Enumerable.Repeat(none, 15), 0.8 + (0.01 * seed)], "evaluation:\n  every: 0\n"),
-            Arm("long", seed => [.. Enumerable.Repeat(none, 12), 0.7 + (0.02 * seed), none, none, none, 0.9], "evaluation:\n  every: 13\n"),
+            Arm("long", seed => [.. Enumerable.Repeat(none, 25), 0.7 + (0.02 * seed), none, none, none, none, none, 0.9], "evaluation:\n  every: 26\n"),
         ];
 
         AssertIncomparable("different rounds", arms);
@@ -97,7 +98,7 @@ public sealed class ComparabilityTests : IDisposable
 
     [Fact]
     public void AnUntrainedGlobalModel_IsNotComparable() => Assert.Contains(
-        "set evaluation: { personalised: true, client_test_fraction: 0.2 } in all arms",
+        "set evaluation.personalised: true in all arms",
         string.Join(' ', AssertIncomparable("untrained model", Arm("a", 0.8), Arm("b", 0.4, "model:\n  parts:\n    personal: 1\n")).Notes));
 
     [Fact]
@@ -170,7 +171,7 @@ public sealed class ComparabilityTests : IDisposable
         Assert.NotNull(row.Mean);
         Assert.All([table.ToString(), table.Markdown(), table.Latex(), ComparedArms.FromTable(table).Arms[1].Cells[3]], text => Assert.Contains(reason, text));
         StudyResults.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
         return table;
     }
 

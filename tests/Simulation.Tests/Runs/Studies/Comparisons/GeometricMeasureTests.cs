@@ -32,8 +32,8 @@ public sealed class GeometricMeasureTests : IDisposable
         Assert.Equal(1, table.Comparison.Rows[1].Ratio!.Low!.Value * swapped.Comparison.Rows[1].Ratio!.High!.Value, 12);
         Assert.Matches(@",ratio,ratio_low,ratio_high\n.*,,,\n.*,,,,0.95,worse,.*,15\.26\d+,13\.39\d+,17\.40\d+\n", new StudyCsv(table.Results).Arms());
         AssertVerifies(table);
-        File.WriteAllText(Path.Combine(_folder.Path, "table.tex"), table.Latex().Replace("13.4", "14.4"));
-        Assert.Single(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
+        File.WriteAllText(Path.Combine(_folder.Path, "table.csv"), new StudyCsv(table.Results).Arms().Replace(",13.39", ",14.39"));
+        Assert.Single(StoredResults.ErrorsIn(_folder.Path, table.Results));
     }
 
     [Theory]
@@ -223,7 +223,7 @@ public sealed class GeometricMeasureTests : IDisposable
     private void AssertVerifies(StudyTable table)
     {
         StudyResults.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
     }
 
     private Arm CreateArm(string name, string column, params double?[] results) =>

@@ -25,8 +25,8 @@ public sealed class SiteTrainingTests : IDisposable
         Assert.Equal(["−21.0", "different sites"], table.Cells(row).Skip(2).Take(2));
         Assert.Contains("21.0 (different sites)", table.Latex());
         Assert.Contains(table.Figure().Shapes, shape => shape is Label { Text: "different sites" });
-        var note = StudyNote.SelectLeading(table.RankedNotes)[0];
-        Assert.StartsWith("b cannot be compared with a: client 1 (south) trained only one of them with seeds 0, 1, 2.", note);
+        var note = table.Notes[0];
+        Assert.StartsWith("b: cannot be compared with a, because client 1 (south) trained only one of them with seeds 0, 1, 2.", note);
         Assert.Contains($"delete the run directories {repeated}, and run", note);
     }
 
@@ -60,7 +60,7 @@ public sealed class SiteTrainingTests : IDisposable
 
         Assert.Equal("worse", table.Comparison.Rows[1].Wording);
         Assert.Contains(
-            StudyNote.SelectLeading(table.RankedNotes),
+            table.Notes,
             note => note.EndsWith(": 0 of 12 for a; 3 of 12 for b, by client 1 (south).", StringComparison.Ordinal));
     }
 

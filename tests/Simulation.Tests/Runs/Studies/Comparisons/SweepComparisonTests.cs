@@ -68,7 +68,7 @@ public sealed class SweepComparisonTests : IDisposable
         var table = new SweepTable(new([Arm("a", "0.1", _base), other], new()));
 
         Assert.Equal(["baseline", "different test data"], table.Blocks[0].Rows[1].Cells);
-        Assert.StartsWith("With alpha 1: a cannot be compared with alpha 0.1", StudyNote.SelectLeading(table.RankedNotes)[0]);
+        Assert.StartsWith("a with alpha 1: cannot be compared with alpha 0.1", table.Notes[0]);
     }
 
     [Fact]
@@ -113,20 +113,17 @@ public sealed class SweepComparisonTests : IDisposable
     }
 
     [Theory]
-    [InlineData("table.txt", "▲", "▼")]
-    [InlineData("table.md", "70.0", "71.0")]
-    [InlineData("table.tex", "bigtriangleup", "bigtriangledown")]
     [InlineData("table.csv", "better", "worse")]
     [InlineData("runs.csv", ",0.5,", ",0.6,")]
     public void AnEditedTable_DoesNotVerify(string name, string from, string to)
     {
         var table = new SweepTable(new([.. Pair("0.1", 0.1), .. Pair("-1", 0)], new()));
         StudyResults.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
 
         File.WriteAllText(_folder[name], File.ReadAllText(_folder[name]).Replace(from, to));
 
-        Assert.StartsWith(name, Assert.Single(StoredResults.ErrorsIn(_folder.Path, table)));
+        Assert.StartsWith(name, Assert.Single(StoredResults.ErrorsIn(_folder.Path, table.Results)));
     }
 
     [Theory]
@@ -142,7 +139,7 @@ public sealed class SweepComparisonTests : IDisposable
 
         double[] x = [.. values.Select(value => columns.First(texts => texts.Contains("") != (count == 20) && $" {string.Join(' ', texts)} ".Contains($" {value} ")).Key)];
         Assert.All(x.Zip(x.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, 20, 100));
-        Assert.All(table.BodyOf(".tex").Split('\n'), line => Assert.InRange(line.Length, 0, 100));
+        Assert.All(table.Latex().Split('\n').Where(line => !line.StartsWith('%')), line => Assert.InRange(line.Length, 0, 100));
     }
 
     [Fact]

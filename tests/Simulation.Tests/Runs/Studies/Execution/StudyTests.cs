@@ -90,7 +90,7 @@ public sealed class StudyTests : IDisposable
             Assert.Equal((1_000_003UL, "validation"), (step.Run.Experiment.Seed, step.Run.Experiment.Evaluation.Split)));
         Assert.All(steps.Where(step => !step.IsTrial && step.Run.Arm == "fedavg"), step =>
             Assert.Equal((0.5, "test"), (step.Run.Experiment.Local.LearningRate, step.Run.Experiment.Evaluation.Split)));
-        Assert.DoesNotContain("value tried", text.ReplaceLineEndings(" "));
+        Assert.DoesNotContain("end of its list", text.ReplaceLineEndings(" "));
         Assert.Equal("0.5", StudyFile.Read(study.Folder)!.Arms[0].Search!.Chosen["local.learning_rate"]);
     }
 
@@ -114,14 +114,14 @@ public sealed class StudyTests : IDisposable
     }
 
     [Fact]
-    public async Task TuningRuns_IgnoreTheStop_AndEqualCandidatesCountOnce()
+    public async Task TuningRunsByAccuracy_IgnoreTheStop_AndEqualCandidatesCountOnce()
     {
         string[] rates = ["0.05", "0.5", "5e-1"];
         Candidate[] candidates =
         [
             .. rates.Select(rate => One("fedavg", "rounds=20", "evaluation.stop_at_accuracy=0.3", $"local.learning_rate={rate}")),
         ];
-        var study = new Study(In("study"), [new("fedavg", "fedavg.yaml", candidates)], 1);
+        var study = new Study(In("study"), [new("fedavg", "fedavg.yaml", candidates)], 1, measure: Measure.Accuracy);
 
         await study.RunAsync(_ => { }, CancellationToken.None);
 

@@ -21,7 +21,7 @@ public sealed class VerdictNotesTests : IDisposable
 
         Assert.Equal("different objective", new ArmComparison(arms, byLoss).Rows[1].Wording);
         Assert.Equal("better", new ArmComparison(arms, new()).Rows[1].Wording);
-        Assert.EndsWith("set weighting: uniform for fedavg.", Assert.Single(SelectLeading(arms)));
+        Assert.EndsWith("set weighting: uniform for fedavg.", Assert.Single(ListNotes(arms)));
     }
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed class VerdictNotesTests : IDisposable
         Arm[] arms = [CreateArm("fedavg", 0.5, keys + common, largest), CreateArm("fedau", 0.7, common, largest)];
 
         Assert.Equal("better", new ArmComparison(arms, new() { Measure = Measure.TrainLoss }).Rows[1].Wording);
-        Assert.Empty(SelectLeading(arms));
+        Assert.Empty(ListNotes(arms));
     }
 
     [Fact]
@@ -66,42 +66,38 @@ public sealed class VerdictNotesTests : IDisposable
         double[] gains = [0.05, smallest, 0.05];
         var runs = gains.Select((gain, i) => _folder.Run("fedavg", (ulong)i, [0, 0, 0, 0, 0.4, 0.6, 0.6 + gain, 0.4 + gain]));
 
-        var notes = SelectLeading(new Arm("a", [.. runs]));
+        var notes = ListNotes(new Arm("a", [.. runs]));
 
-        Assert.Equal(expected, notes.Any(note => note.StartsWith("a is still improving", StringComparison.Ordinal)));
+        Assert.Equal(expected, notes.Any(note => note.StartsWith("a: still improving", StringComparison.Ordinal)));
     }
 
     [Fact]
-    public void OnlyASecondDifference_Leads()
+    public void OnlyASecondDifference_GetsANote()
     {
         const string Normalised = "data:\n  source: digits\n  normalise: true\n";
         var baseline = CreateArm("fedavg", 0.5, $"{Uniform}data:\n  source: digits\n");
         var other = CreateArm("fedau", 0.7, Normalised);
 
-        Assert.Empty(SelectLeading(baseline, CreateArm("fedavg", 0.7, Uniform + Normalised)));
-        Assert.Empty(SelectLeading(CreateArm("fedavg", 0.5, Uniform), CreateArm("fedavg", 0.7, BySamples)));
-        Assert.Empty(SelectLeading(baseline, other with { Origin = new(0.05, ["data.normalise"]) }));
+        Assert.Empty(ListNotes(baseline, CreateArm("fedavg", 0.7, Uniform + Normalised)));
+        Assert.Empty(ListNotes(CreateArm("fedavg", 0.5, Uniform), CreateArm("fedavg", 0.7, BySamples)));
+        Assert.Empty(ListNotes(baseline, other with { Origin = new(0.05, ["data.normalise"]) }));
         Assert.Equal(
-            ["More than one setting differs from fedavg, so a gap may come from data.normalise (fedau)."], SelectLeading(baseline, other));
+            ["More than one setting differs from fedavg, so a gap may come from data.normalise (fedau)."], ListNotes(baseline, other));
     }
 
     [Fact]
-    public void ThreeNotesLead_AndTheFilesHaveAll()
+    public void EveryOutput_HasAllNotes()
     {
         Arm[] arms = [CreateArm("fedavg", 0.5, $"{BySamples}rounds: 4\n"), CreateArm("fedau", 0.7, "rounds: 5\n")];
         var table = new StudyTable(new(arms, new()), "First.", "Second.");
 
         var shown = ComparedArms.FromTable(table);
 
-        Assert.Equal(["First.", "Second", "For fe"], shown.Leading.Select(note => note[..6]));
-        Assert.Equal("3 more notes (1 important)", StudyNote.DescribeOthers(table.RankedNotes));
-        Assert.Equal("1 more note (1 important)", shown.Others);
-        Assert.Single(shown.Folded);
-        Assert.Equal(6, shown.Notes.Count);
+        Assert.Equal(["For fe", "More t", "First.", "Second"], shown.Notes.Select(note => note[..6]));
         Assert.All(shown.Notes, note => Assert.Contains(note, table.Latex()));
     }
 
-    private static string[] SelectLeading(params Arm[] arms) => StudyNote.SelectLeading(new StudyTable(new(arms, new())).RankedNotes);
+    private static string[] ListNotes(params Arm[] arms) => [.. new StudyTable(new(arms, new())).Notes];
 
     private Arm CreateArm(string algorithm, double result, string keys = "", int? largest = 300) => new(algorithm,
     [

@@ -28,7 +28,7 @@ public sealed class ExperimentLabelsTests : IDisposable
 
         var table = StudyTable.FromRuns(runs, new())!;
 
-        Assert.Contains($"model.cpu_backend differs: native in dfedavg, {backend} in heavy.", table.Notes);
+        Assert.Equal(["native", backend], table.Differences.Single(one => one.Name == "model.cpu_backend").Values);
     }
 
     private StudyRun CreateRun(string algorithm, string keys) => _folder.Run(algorithm, 1, [0.5, 0.5], keys: keys);

@@ -36,13 +36,13 @@ public sealed class SiteCoverageTests : IDisposable
         Assert.Equal([3], Search.ResultsOf([CreateRun(hasTestSet: false)], Measure.Parse("rounds_to:0.7")).Results);
 
     [Theory]
-    [InlineData(RunResultKind.Best, NoteRank.Warning)]
-    [InlineData(RunResultKind.Quarter, NoteRank.Detail)]
-    internal void ANote_CountsTheRoundsThatWerePassedOver(RunResultKind result, NoteRank rank)
+    [InlineData(RunResultKind.Best, true)]
+    [InlineData(RunResultKind.Quarter, false)]
+    internal void ANote_CountsTheRoundsThatWerePassedOver(RunResultKind result, bool matters)
     {
         var table = new StudyTable(new([new("a", [CreateRun(hasTestSet: false)])], new() { Result = result }));
 
-        Assert.Contains(new(rank, "Evaluations that lack a site count neither as the best nor as reaching a target: 1 in a."), table.RankedNotes);
+        Assert.Equal(matters, table.Notes.Contains("Evaluations that lack a site count neither as the best nor as reaching a target: 1 in a."));
     }
 
     private static ArmRow Compare(StudyRun run, ComparisonOptions options) => new ArmComparison([new("a", [run])], options).Rows[0];

@@ -46,7 +46,7 @@ public sealed class StudyTableTests : IDisposable
     }
 
     [Fact]
-    public void WhoSpentMore_IsComparedAgainWithEqualBudgets()
+    public void WhoSpentMore_HasItsCostInTheTable_AndAnotherVerdictAtEqualBytes()
     {
         Arm[] arms =
         [
@@ -54,7 +54,8 @@ public sealed class StudyTableTests : IDisposable
             new("scaffold", [.. Enumerable.Range(1, 3).Select(seed => _folder.Run("scaffold", (ulong)seed, [0.1, 0.4, 0.5, 0.8], bytes: 200))]),
         ];
 
-        Assert.Contains("Within the bytes used by fedavg: scaffold −22.0 (−24.5 to −19.5), worse.", new StudyTable(new(arms, new())).ToString());
+        Assert.Matches(@"scaffold .* better .* ×2\.0 ", new StudyTable(new(arms, new())).ToString());
+        Assert.Contains("−22.0 (−24.5 to −19.5)  worse", new StudyTable(new(arms, new() { At = Budget.Bytes })).ToString());
     }
 
     [Fact]

@@ -49,13 +49,6 @@ public sealed class StoredResultsTests : IDisposable
     [InlineData("table.csv", "0.744265", "0.744266", "its values")]
     [InlineData("table.csv", ",open,", ",better,", "its values")]
     [InlineData("runs.csv", "0.746912", "0.746913", "its values")]
-    [InlineData("table.txt", "78.3", "79.3", "the numbers of fed_speed")]
-    [InlineData("table.txt", "−1.7", "+1.7", "the numbers of fedprox")]
-    [InlineData("table.txt", "+6.9)  better", "+6.9)  worse", "the verdict on fed_speed")]
-    [InlineData("table.md", "+2.8) | not significant", "+2.8) | better", "the verdict on fedprox")]
-    [InlineData("table.md", "| scaffold |", "| other |", "the row of scaffold")]
-    [InlineData("table.tex", "78.3", "79.3", "the numbers of fed_speed")]
-    [InlineData("table.tex", "$-$0.4", "0.4", "the numbers of scaffold")]
     public void AChangedNumberOrVerdict_IsFound(string file, string before, string after, string fault)
     {
         Change(file, before, after);
@@ -71,7 +64,7 @@ public sealed class StoredResultsTests : IDisposable
         Assert.Equal("figure.pdf: the file is missing.", Assert.Single(Faults()));
     }
 
-    private string[] Faults() => [.. StoredResults.ErrorsIn(_folder.Path, _table.Comparison)];
+    private string[] Faults() => [.. StoredResults.ErrorsIn(_folder.Path, _table.Results)];
 
     private string In(string file) => Path.Combine(_folder.Path, file);
 

@@ -1,6 +1,6 @@
 namespace Starling.Simulation.Tests.Runs.Studies.Comparisons;
 
-public sealed class RoundsRatioTests : IDisposable
+public sealed class CommonStopTests : IDisposable
 {
     private readonly StudyFolder _folder = new();
 
@@ -18,19 +18,18 @@ public sealed class RoundsRatioTests : IDisposable
     }
 
     [Fact]
-    public void ACommonStop_IsTheTarget_AndTheRoundsGetAPairedRatio()
+    public void ArmsWithACommonStop_AreComparedByTheirRounds()
     {
         Arm[] arms = [CreateArm("fedavg", 40, 36, 42), CreateArm("fedsgd", 580, 580, 640)];
 
         var table = new StudyTable(new(arms, new()));
 
         // The logarithms have the mean 2.7258 and the deviation 0.0527, and t is 4.303.
-        Assert.Equal(
-            "Rounds to 97 % as a multiple of those of fedavg: 15.3 (13.4 to 17.4) for fedsgd.", StudyNote.SelectLeading(table.RankedNotes)[0]);
-        Assert.Contains("of 36 rounds,", table.Caption);
-        Assert.Matches(@"rounds_ratio_high\n.*,,,\n.*,15\.26\d+,13\.39\d+,17\.40\d+\n", new StudyCsv(table.Results).Arms());
+        Assert.Equal("rounds_to:0.97", table.Comparison.Measure.Name);
+        Assert.Equal(("15.3 (13.4 to 17.4)", "worse"), (table.Comparison.Rows[1].Ratio!.ToString(), table.Comparison.Rows[1].Verdict));
+        Assert.Contains("of 36 rounds,", new StudyTable(new(arms, new() { Measure = Measure.Accuracy })).Caption);
         StudyResults.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
     }
 
     [Fact]
@@ -41,8 +40,8 @@ public sealed class RoundsRatioTests : IDisposable
 
         var table = new StudyTable(new([CreateArm("fast", 8, 9, 10), slow], new()));
 
-        Assert.Null(table.Comparison.Rows[1].RoundsRatio);
-        Assert.Contains("Not all runs of slow reached 97 %, so their rounds are not compared.", table.Notes);
+        Assert.Null(table.Comparison.Rows[1].Ratio);
+        Assert.StartsWith("slow: there is no result, because not every run reached accuracy 97 %", table.Notes[0]);
     }
 
     [Fact]
@@ -53,11 +52,8 @@ public sealed class RoundsRatioTests : IDisposable
 
         var table = new SweepTable(new([.. settings], new()));
 
-        Assert.Matches(@"ratio of rounds +– +15\.3 \(13\.4 to 17\.4\)", table.ToString());
-        Assert.Contains("rounds (36 with steps 1; 580 with steps 2)", table.Caption);
-        Assert.Contains(table.Notes, note => note.EndsWith("Use --measure rounds_to:0.97.", StringComparison.Ordinal));
         Assert.Equal("Rounds to 97 % against local.steps", table.Figure().Title);
-        Assert.Equal("15.3 (13.4 to 17.4)", table.Sweep.SelectDrawn().Results[1].Row.Ratio!.ToString());
+        Assert.Equal("15.3 (13.4 to 17.4)", table.Sweep.Results[1].Row.Ratio!.ToString());
     }
 
     // At the level 0.05/2, t is 6.205, so the logarithms are 2.7258 ± 0.1888.
@@ -68,8 +64,8 @@ public sealed class RoundsRatioTests : IDisposable
         missing = missing with { Runs = [.. missing.Runs, CreateRun(3, 40, last: 0.5)] };
         Arm[] arms = [CreateArm("fedavg", 40, 36, 42), CreateArm("fedsgd", 580, 580, 640), missing];
 
-        Assert.Equal("15.3 (12.6 to 18.4)", new ArmComparison(arms, new()).Rows[1].RoundsRatio!.ToString());
-        Assert.All(new ArmComparison(arms, new() { Baseline = "missing" }).Rows, row => Assert.Null(row.RoundsRatio));
+        Assert.Equal("15.3 (12.6 to 18.4)", new ArmComparison(arms, new()).Rows[1].Ratio!.ToString());
+        Assert.All(new ArmComparison(arms, new() { Baseline = "missing" }).Rows, row => Assert.Null(row.Ratio));
     }
 
     private Arm CreateArm(string name, params int[] rounds) => new(name, [.. rounds.Select((count, i) => CreateRun(i + 1, count, 0.98))]);
