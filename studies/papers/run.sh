@@ -7,12 +7,14 @@ options=("${@:2}")
 files=studies/papers/$study
 output=runs/papers/$study
 tables=$output
+measure=test_accuracy
 python=${STARLING_PYTHON:-python3}
 
 run_starling() { "${STARLING:-./starling}" "$@"; }
 
 run_study() {
   [[ ! -d $files/results/finished ]] || "$python" studies/papers/collect.py --restore "$output"
+  [[ " ${options[*]}" == *" --measure"* ]] || set -- "$@" --measure "$measure"
   run_starling run "$@" --out "$output" "${options[@]}"
 }
 
@@ -25,12 +27,18 @@ add_table() { run_starling compare "$output" "${@:2}" --out "$output/other-table
 fetch_dataset() { run_starling data fetch "$1" --json | "$python" -c 'import json, sys; print(json.load(sys.stdin)["folder"])'; }
 
 case $study in
+  dfedsam*) measure=mean_node_accuracy ;;
+  econtrol-stability | econtrol-least-squares) measure=test_loss ;;
+  econtrol-mnist) measure=train_loss ;;
+esac
+
+case $study in
   econtrol-stability) run_study "$files"/{zero,gradient}-{third,one}.yaml --seeds 1 ;;
   econtrol-least-squares) run_study "$files"/{problem.py,econtrol.yaml,sgd.yaml,ef.yaml} --seeds 3 --vary data.zeta=0,10,100 ;;
   econtrol-mnist)
     mnist=$(fetch_dataset mnist)
     "$python" studies/papers/econtrol/half_by_label.py --mnist "$mnist"
-    run_study "$files"/{econtrol,ef21,ef21-sgdm}.yaml --seeds 5 --measure train_loss --tune local.learning_rate=0.001,0.01,0.1,1
+    run_study "$files"/{econtrol,ef21,ef21-sgdm}.yaml --seeds 5 --tune local.learning_rate=0.001,0.01,0.1,1
     ;;
   fedavg-replication) run_study "$files"/replication-{iid,shards}.yaml --seeds 5 ;;
   fedavg-cnn) run_study "$files"/{network.py,cnn-batch-10.yaml} --seeds 5 ;;
@@ -46,9 +54,9 @@ case $study in
     run_study "$files"/{fedavg,fedspeed}.yaml --seeds 4
     add_table best --result best
     ;;
-  dfedsam-ring) run_study "$files"/{dfedavg,dfedsam}.yaml --seeds 8 --measure mean_node_accuracy ;;
+  dfedsam-ring) run_study "$files"/{dfedavg,dfedsam}.yaml --seeds 8 ;;
   dfedsam-topologies)
-    run_study studies/papers/dfedsam-ring/dfedsam.yaml --seeds 4 --measure mean_node_accuracy \
+    run_study studies/papers/dfedsam-ring/dfedsam.yaml --seeds 4 \
       --vary topology.kind=ring,grid,exponential,complete
     add_table averaged-model --measure test_accuracy
     ;;
@@ -60,7 +68,7 @@ case $study in
     ;;
   fedau) run_study "$files"/{fedavg,fedau}.yaml --seeds 3 ;;
   fedspeed) run_study "$files"/{fedavg,fedspeed}.yaml --seeds 3 ;;
-  dfedsam) run_study "$files"/{dfedsam,dfedsam-mgs,dfedavg}.yaml --seeds 3 --measure mean_node_accuracy ;;
+  dfedsam) run_study "$files"/{dfedsam,dfedsam-mgs,dfedavg}.yaml --seeds 3 ;;
   onebit-adam) run_study "$files"/{adam,onebit-adam}.yaml --seeds 5 ;;
   econtrol)
     cifar=$(fetch_dataset cifar10)
