@@ -6,4 +6,4 @@ data: { source: digits, clients: 24, groups: { count: 4, by: rotation } }
 model: { kind: linear }
 local: { steps: 10, batch_size: full, learning_rate: 0.5 }
 algorithm: { name: ifca, clusters: 8 }
-evaluation: { personalised: true, client_test_fraction: 0.2 }
+evaluation: { personalised: true }
