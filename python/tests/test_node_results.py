@@ -17,15 +17,16 @@ class Classifying(starling.Task):
         return torch.nn.Linear(3, 3)
 
     def data(self, train):
-        rows = np.load("rows.npz")
-        return torch.utils.data.TensorDataset(torch.tensor(rows["X"]), torch.tensor(rows["y"]))
+        rows = [torch.tensor(np.load("rows.npz")[name]) for name in "Xy"]
+        return torch.utils.data.TensorDataset(*(part if train else part.flip(0) for part in rows))
 
 class Reconstructing(starling.Task):
     def model(self):
         return torch.nn.Linear(3, 3)
 
     def data(self, train):
-        return torch.utils.data.TensorDataset(torch.tensor(np.load("rows.npz")["X"]))
+        x = torch.tensor(np.load("rows.npz")["X"])
+        return torch.utils.data.TensorDataset(x if train else x.flip(0))
 
     def loss(self, model, batch):
         return ((model(batch[0]) - batch[0]) ** 2).mean()

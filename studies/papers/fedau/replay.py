@@ -30,6 +30,7 @@ def train_in_pytorch(f: starling.Local, x: Tensor) -> Tensor:
 
 
 class Replay(starling.Algorithm):
+    weighting = "uniform"
     round: int = 1871
     in_pytorch: bool = False
 

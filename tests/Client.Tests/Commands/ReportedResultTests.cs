@@ -23,10 +23,11 @@ public sealed class ReportedResultTests : IDisposable
     [InlineData("per_fedavg, alpha: 0.1", true)]
     public async Task Study_GivesNoVerdictOnAModelThatClientsDoNotUse(string algorithm, bool hasGlobalModel)
     {
-        var table = await RunAsync(Write("a", "fedavg"), Write("b", algorithm), "--seeds", "1");
+        const string Global = "evaluation: { personalised: false }";
+        var table = await RunAsync(Write("a", "fedavg", Global), Write("b", algorithm, Global), "--seeds", "1");
         var selected = await Captured.RunAsync("compare", _folder["out"], "--measure", "test_accuracy", "--json");
 
-        Assert.Contains("personalised: true", table);
+        Assert.Contains(hasGlobalModel ? "--measure test_accuracy" : "personalised: true", table);
         Assert.Contains("incomparable", File.ReadAllText(_folder["out/table.csv"]));
         Assert.Equal(!hasGlobalModel, selected.Out.Contains("incomparable", StringComparison.Ordinal));
     }
@@ -41,7 +42,7 @@ public sealed class ReportedResultTests : IDisposable
         var run = Directory.GetDirectories(_folder["out/a"]).Single();
         var title = column.Replace('_', ' ');
         var percent = $"{100 * MetricsCsv.ReadNumbers($"{run}/metrics.csv", column)[0][^1]:0.0}";
-        Assert.Matches($@"round 8/8: .*{title} {percent}.*\n(.*\n)*.*best +{title}.*\n(.*\n)?.*{percent}", output);
+        Assert.Matches($@"round 8/8: .*{title} {percent}.*\n(.*\n)*.*rounds +{title}.*\n(.*\n)?.*{percent}", output);
         Assert.Contains($"final {title}", File.ReadAllText($"{run}/report.html"));
     }
 

@@ -130,7 +130,7 @@ public sealed class SweepCommandTests : IDisposable
         Assert.StartsWith("2 arms, 2 settings, 2 seeds: 6 runs", await RunAsync([.. command, $"{key}={values}"]));
 
         Assert.Equal(6, Runs().Length);
-        Assert.Matches(@"\nfedavg +(\S+ ± \S+) +\1\n(.*\n)+.* does not apply to fedavg", Read("table.txt"));
+        Assert.Matches(@"\nfedavg +\S+ ± \S+ *\n", Read("table.txt"));
         Assert.StartsWith("identical: every round of 6 runs", await RunAsync("verify", _folder["sweep/study.zip"]));
         Assert.StartsWith(Read("table.txt").Split("\n\n")[0], await RunAsync("compare", _folder["sweep"], "--vary", key));
         Assert.Contains("values cannot be removed", (await Captured.RunAsync([.. command, $"{key}={others}"])).Error);

@@ -70,6 +70,7 @@ public sealed class ReferenceTests : IDisposable
             algorithm: {{algorithm}}
             participation: {{(withTrace ? $"{{ kind: trace, path: {Trace} }}" : Everybody)}}
             aggregation: {{aggregation}}
+            evaluation: { personalised: false }
             attack: {{attack.Replace("count: 2", "clients: [0, 1]")}}
             output: { directory: {{_folder.Path}}, trajectory: true, state: {{(algorithm.Contains("ditto") ? "true" : "false")}} }
             """, Path.Combine(_folder.Path, "case.yaml"));

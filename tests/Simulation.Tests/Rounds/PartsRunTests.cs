@@ -5,6 +5,7 @@ namespace Starling.Simulation.Tests.Rounds;
 public sealed class PartsRunTests : IDisposable
 {
     private const int Body = 520, Head = 90;
+    private const string AllSamples = "evaluation.personalised=false";
     private const string Personalised = "evaluation={ personalised: true, client_test_fraction: 0.2 }";
     private const string Mixed = "adapters: { rank: 2, on: '0.*' }, personal: 1";
 
@@ -96,7 +97,7 @@ public sealed class PartsRunTests : IDisposable
     [InlineData("adapters: { rank: 2 }", 180, 3)]
     [InlineData("personal: '*'", 0, 3)]
     public void BytesAreOfTheSharedPart_AndGradientsOfAllSteps(string parts, int shared, int steps) => Assert.All(
-        new Recorder().Run(Of("fedavg", parts, "local.batch_size=full")),
+        new Recorder().Run(Of("fedavg", parts, "local.batch_size=full", AllSamples)),
         record => Assert.Equal((4L * shared * Digits.Clients, record.BytesUp, 300L * steps), (record.BytesUp, record.BytesDown, record.Gradients!.Value)));
 
     // With one client, its personal part is what the mean of all would be.
@@ -104,7 +105,8 @@ public sealed class PartsRunTests : IDisposable
     [InlineData("fedntd")]
     [InlineData("moon")]
     public void TermsOnLayers_OfOneClient_AreThoseWithoutParts(string algorithm) => AssertNear(
-        Run(Of(algorithm, "", "model.parts=null", "data.clients=1")).Model, Run(Of(algorithm, "personal: 1", "data.clients=1")).PersonalModel(0)!);
+        Run(Of(algorithm, "", "model.parts=null", "data.clients=1")).Model,
+        Run(Of(algorithm, "personal: 1", "data.clients=1", AllSamples)).PersonalModel(0)!);
 
     [Fact]
     public void TopK_TakesItsFractionOfTheSharedPart()

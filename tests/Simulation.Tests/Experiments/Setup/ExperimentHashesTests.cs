@@ -37,7 +37,9 @@ public sealed class ExperimentHashesTests
     {
         var path = SourceTree.Path(file);
         var experiment = ExperimentFile.Load(path) with { Device = "cpu", Parallelism = 2 };
-        DefaultChange[] earlier = [.. DefaultChange.All.Where(change => change.Matters(experiment) && !ExperimentFile.HasKey(path, [], change.Key))];
+        var earlier = DefaultChange.All
+            .Where(change => change.Matters(experiment) && (change.AppliesIfSet || !ExperimentFile.HasKey(path, [], change.Key)))
+            .ToArray();
         var current = Hash([]);
         return current != known && earlier.Length > 0 && (Hash(earlier) == known || Hash([.. earlier.Except([DefaultChange.Placement])]) == known)
             ? known

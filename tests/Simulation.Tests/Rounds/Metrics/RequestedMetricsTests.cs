@@ -30,7 +30,7 @@ public sealed class RequestedMetricsTests : IDisposable
     [InlineData("dfedavg", Digits, "f1, recall, precision", $"{Classes},{OfClients}{Accuracies}", Arrays)]
     [InlineData("fedavg", TwoClasses, "auc, precision, recall, f1", $"{Classes},auc,{OfClients}{Accuracies}", Arrays)]
     [InlineData("fedavg", Numbers, "rmse, mae, r2", $"rmse,mae,r2,{OfClients}", "client client_loss rounds")]
-    [InlineData("dfedavg", Numbers, "rmse, mae, r2", $"rmse,mae,r2,{OfClients}", "client client_loss rounds")]
+    [InlineData("dfedavg", Numbers, "rmse, mae, r2", $"rmse,mae,r2,{OfClients},mean_node_loss", "client client_loss rounds")]
     [InlineData("fedavg", Constant, "rmse, mae, r2", $"rmse,mae,r2,{OfClients}", "client client_loss rounds")]
     public void EveryColumnAndArray_IsThatOfNumPy(string algorithm, string data, string metrics, string columns, string arrays)
     {
@@ -100,6 +100,7 @@ public sealed class RequestedMetricsTests : IDisposable
             else:
                 error, spread = z[:, 0] - test_y, ((test_y - test_y.mean()) ** 2).sum()
                 e['rmse'], e['mae'], e['r2'] = (error ** 2).mean() ** 0.5, abs(error).mean(), 1 - (error ** 2).sum() / spread if spread else 0.0
+            e['mean_node_loss'] = np.mean([losses(outputs(node, test_X), test_y).mean() for node in np.atleast_2d(nodes)])
             own = [(outputs(nodes if nodes.ndim == 1 else nodes[c], X[client == c]), y[client == c]) for c in clients]
             e['client_loss'] = np.array([losses(z, y).mean() for z, y in own])
             e['client_loss_worst_decile'], e['client_loss_deviation'] = -worst(-e['client_loss']), e['client_loss'].std()
