@@ -48,6 +48,7 @@ class LeNet(starling.Task):
 
     def data(self, train: bool) -> Dataset[Any]:
         count = 1000 if train else 200
+        torch.manual_seed(0 if train else 1)
         if self.augment:
             return AugmentedImages(count)
         return TensorDataset(torch.randn(count, 3, 32, 32), torch.arange(count) % 10)

@@ -23,6 +23,7 @@ class Images(starling.Task):
         return resnet18(num_classes=10)
 
     def data(self, train: bool) -> TensorDataset:
+        torch.manual_seed(0 if train else 1)
         return TensorDataset(torch.randn(64, 3, self.size, self.size), torch.arange(64) % 10)
 
 

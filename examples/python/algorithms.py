@@ -19,13 +19,14 @@ class Linear(nn.Sequential):
 
 
 class FedAvg(starling.Algorithm):
-    """FedAvg. It weights all clients equally, so set weighting: samples to equal the built-in fedavg."""
+    """FedAvg. It equals the built-in fedavg."""
 
 
 class FedProx(starling.Algorithm):
     """FedProx (Li et al., MLSys 2020)."""
 
     mu: float = 0.1
+    weighting = "uniform"       # as for the built-in fedprox
 
     def client(self, f, x):
         y = x.clone()
@@ -38,6 +39,7 @@ class Scaffold(starling.Algorithm):
     """SCAFFOLD with option II (Karimireddy et al., ICML 2020)."""
 
     server_rate: float = 1.0
+    weighting = "uniform"       # c is the plain mean of the clients' ci
     feeds_error_back = True     # ci carries the compression error into the next update
 
     def client(self, f, x, c, *, ci):
@@ -55,6 +57,7 @@ class Scaffold(starling.Algorithm):
 class FedSpeed(starling.Algorithm):
     """FedSpeed (Sun et al., ICLR 2023)."""
 
+    weighting = "uniform"
     lam: float = 10.0
     rho: float = 0.1
     alpha: float = 1.0

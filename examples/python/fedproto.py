@@ -16,6 +16,7 @@ def net(features, classes, width: int = 32):
 class FedProto(starling.Algorithm):
     weight: float = 1.0     # of the distance to the global prototypes
     nearest: bool = False   # predict the class of the nearest prototype, and not that of the local classifier
+    weighting = "uniform"
 
     def init(self, x, layout):
         classes, width = layout["3.weight"]

@@ -22,6 +22,7 @@ class FedSpeedLoop(starling.Algorithm):
 
     lam: float = 10.0
     rho: float = 0.05
+    weighting = "uniform"
     passes = 2
 
     def client(self, f, x, *, h):

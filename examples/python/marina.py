@@ -7,6 +7,7 @@ import starling
 
 class Marina(starling.Algorithm):
     p: float = 0.2      # the probability of a dense round
+    weighting = "uniform"
     passes = 2
 
     def sends(self, round, rng):

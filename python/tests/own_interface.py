@@ -19,7 +19,7 @@ class Blobs(starling.Task):
         return nn.Linear(4, 4)
 
     def data(self, train):
-        return torch.utils.data.TensorDataset(torch.randn(60, 4, generator=torch.Generator().manual_seed(0)), torch.arange(60) % 4)
+        return torch.utils.data.TensorDataset(torch.randn(60, 4, generator=torch.Generator().manual_seed(1 - train)), torch.arange(60) % 4)
 
 
 class OwnOptimiser(Blobs):

@@ -60,7 +60,7 @@ class Steps(starling.Task):
         return nn.Linear(4, 4)
 
     def data(self, train):
-        return torch.utils.data.TensorDataset(torch.eye(4).repeat(8, 1), torch.arange(4).repeat(8))
+        return torch.utils.data.TensorDataset(torch.eye(4).repeat(8, 1) * (1 if train else 2), torch.arange(4).repeat(8))
 
     def loss(self, model, batch, step):
         step.log(position=10 * step.round + step.number)

@@ -68,18 +68,17 @@ class Copying(Plain):
 class OwnNames(Plain):
     optimizer: str = "sgd"
 
+    def fit(self, net, train_loader, info):
+        assert self.optimizer == "adam"
+        train_classifier(net, train_loader, torch.optim.SGD(net.parameters(), info.rate))
+
+    def evaluate(self, net, test_loader):
+        return {"batches": len(test_loader)}
+
+
+class Helping(Plain):
     def fit(self, x, y):
         raise AssertionError
-
-    def evaluate(self, model, loader):
-        return 0.5
-
-    def sample_weights(self, data):
-        return torch.ones(len(data[1]))
-
-    def loss(self, model, batch, step=0):
-        assert step == 0 and self.optimizer == "adam"
-        return F.cross_entropy(model(batch[0]), batch[1]) * self.sample_weights(batch).mean()
 
 
 class Averaging(starling.Algorithm):
@@ -139,7 +138,7 @@ class Transformer(nn.Module):
         return torch.optim.AdamW([{"params": matrices}, {"params": others, "weight_decay": 0, "lr": 2 * rate}], rate, weight_decay=0.1)
 
 
-class Gpt(starling.Task):
+class GptWithoutOptimizer(starling.Task):
     def model(self):
         return Transformer()
 
@@ -149,6 +148,8 @@ class Gpt(starling.Task):
     def loss(self, model, batch):
         return model(batch)
 
+
+class Gpt(GptWithoutOptimizer):
     def optimizer(self, model, rate):
         return model.configure_optimizers(rate)
 

@@ -24,7 +24,7 @@ class Blobs(starling.Task):
         return nn.Linear(3, 3)
 
     def data(self, train):
-        return [(torch.eye(3)[i % 3] + i / 30, i % 3) for i in range(31)]
+        return [(torch.eye(3)[i % 3] + i / 30, i % 3) for i in (range(31) if train else range(31, 62))]
 
     def loss(self, model, batch):
         return F.cross_entropy(model(batch[0]), batch[1])
@@ -84,6 +84,8 @@ class Everything(starling.Algorithm):
 
 
 class Tuned(starling.Algorithm):
+    weighting = "uniform"
+
     def personal(self, f, x):
         return f.train(x) + 0.01 * f.client * f.round
 
@@ -145,7 +147,7 @@ class Distilling(starling.Algorithm):
             student = f.model(2 * x)
             teacher = copy.deepcopy(student)
         student = f.model(x)
-        if self.way == "copy":
+        if self.way in ("copy", "server"):
             teacher = f.model(2 * x, copy=True)
         if self.way == "second":
             teacher = copy.deepcopy(f.model(2 * x))
@@ -163,7 +165,7 @@ class Distilling(starling.Algorithm):
         return dict(dx=f.vector() - x)
 
     def server(self, t, x, *, dx: starling.Each):
-        models = [t.model(x + row, copy=self.way != "second") for row in dx]
+        models = [t.model(x + row, copy=self.way != "server") for row in dx]
         t.log(error=(nn.utils.parameters_to_vector(models[0].parameters()) - (x + dx[0])).norm())
         return dict(x=x + dx.mean(0))
 
@@ -196,6 +198,8 @@ def ask(algorithm):
 
 
 class Helpers(starling.Algorithm):
+    weighting = "uniform"
+
     """Its own helpers have the names of Starling's methods."""
 
     def message(self, t, client, x):

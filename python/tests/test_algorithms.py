@@ -16,7 +16,7 @@ import starling as package
 
 EXAMPLES = Path(__file__).parents[2] / "examples" / "python"
 LINEAR = {"kind": "linear", "init": "zeros"}
-OPTIONS = {"FedAvg": {"weighting": "uniform"}, "Scaffold": {}, "FedSpeed": {"lambda": 10, "rho": 0.1}, "FedProx": {"mu": 0.1}}
+OPTIONS = {"FedAvg": {}, "Scaffold": {}, "FedSpeed": {"lambda": 10, "rho": 0.1}, "FedProx": {"mu": 0.1}}
 
 NAN = """
 import starling
@@ -55,7 +55,7 @@ def runs(tmp_path_factory):
         **{f"built-in-{name}": {"model": LINEAR, "algorithm": {"name": name.lower(), **OPTIONS[name]}} for name in OPTIONS},
         "secure": {"model": LINEAR, "algorithm": {"name": "Scaffold"}, "secure_aggregation": {"range": 8}},
         "module-own": {"model": module, "algorithm": {"name": "FedAvg"}},
-        "module-built-in": {"model": module, "algorithm": {"name": "fedavg", "weighting": "uniform"}},
+        "module-built-in": {"model": module, "algorithm": {"name": "fedavg"}},
         "adam": {"rounds": 10, "model": module, "algorithm": {"name": "Adam"}, "local": {"epochs": 1, "batch_size": 16, "learning_rate": 0.01}},
         **{f"workers-{n}": {"parallelism": n, "model": module, "algorithm": {"name": "Scaffold"}, "compression": compression} for n in (1, 3)},
     })

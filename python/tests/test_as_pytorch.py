@@ -80,8 +80,11 @@ class Noisy(starling.Algorithm):
 
 class Data(Dataset):
     def __init__(self, count, transform=None, augment=False):
-        self.x = torch.rand(count, 4)
+        self.x = torch.rand(count, 4) + random.random()
     def __len__(self): return len(self.x)
+    def __getitem__(self, i): return self.x[i].flip(0), i % 3
+
+class Jittered(Data):
     def __getitem__(self, i): return self.x[i] + random.random(), i % 3
 """
 STEPS, RATE = 3, 0.5
@@ -176,7 +179,6 @@ def test_random_numbers_of_a_dataset_and_a_server_repeat(runs):
 
 
 def test_what_differs_from_pytorch_gets_a_note(runs):
-    assert "Data returns different samples each time it is read" in runs["noisy"].notes
     assert "the argument augment of Data keeps its default" in runs["noisy"].notes
     assert "weight decay also shrinks parameters that get no gradient, such as spare.weight" in runs["spare"].notes
 
@@ -188,6 +190,8 @@ def test_a_function_replaces_the_built_in_model_of_its_name(runs):
 def test_what_would_give_a_wrong_result_is_rejected(home, runs):
     external = {"source": "federated-npz", "path": "data.npz", "external_clients": 1}
     experiments = {
+        "Jittered returns different samples each time it is read": {
+            **KEYS, "model": {"kind": "Plain"}, "data": {"source": "Jittered", "count": 30, "clients": 2}},
         "lacks the buffers 'norm.running_mean', 'norm.running_var'": starting("Whole", "lacking.pt"),
         "'b.weight' and 'a.weight' differ, but the module ties them": starting("Whole", "untied.pt"),
         "has no buffers, but that run trained with another 'turn'": {**KEYS, "model": {"kind": "Whole", "init": {"run": str(runs["Whole"].path)}}},

@@ -164,10 +164,6 @@ def test_a_fitted_scaler_trains_with_a_note_on_the_saved_model(runs, name):
     assert "The saved model lacks model.0." in json.dumps(runs[name].manifest)
 
 
-def test_an_odd_sample_that_appears_later_is_computed_in_python(runs):
-    assert "so their batches run in Python" in json.dumps(runs["rarely_unlabelled"].manifest)
-
-
 def test_both_gradients_of_a_sam_step_see_one_dropout_mask(runs):
     start, plain, perturbed = (read_model(runs[name])["1.weight"] for name in ("before_sam", "without_ascent", "with_ascent"))
 

@@ -44,7 +44,6 @@ def task(name):
     return {"data": {"source": name, "clients": 3}, "model": {"kind": name, "cpu_backend": "python"}}
 
 
-FEDAVG = named("fedavg", weighting="uniform")
 CHOCO = {**named("choco_sgd", consensus_step=0.3), **top("top_k")}
 # The common keys, those with Python classes, and their built-in equivalents.
 PAIRS = {
@@ -61,8 +60,8 @@ PAIRS = {
     "push-sum": ({**ONE_STEP, "topology": {"kind": "Funnel"}}, named("PushSum"), named("sgp")),
     "econtrol": ({**ONE_STEP, **named("econtrol"), "rounds": 10}, top("TopK"), top("top_k")),
     "downlink": ({}, top("TopK", "down"), top("top_k", "down")),
-    "fedbn": (FEDBN, named("Average"), FEDAVG),
-    "fedbn-adam": ({**FEDBN, **ADAM}, named("Solver"), FEDAVG),
+    "fedbn": (FEDBN, named("Average"), named("fedavg")),
+    "fedbn-adam": ({**FEDBN, **ADAM}, named("Solver"), named("fedavg")),
     "rows": ({"participation": {"kind": "uniform", "count": 4}}, named("Rows"), named("fedavg")),
     "losses": ({}, {"participation": {"kind": "Worst"}}, {"participation": {"kind": "power-of-choice", "count": 2, "candidates": 6}}),
     "turns": (

@@ -6,7 +6,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 import torch
-from conftest import run_all
+from conftest import call, run_all, write_all
 
 from starling._gpu import gpu
 from starling._model.strict_mode import StrictMode
@@ -23,7 +23,7 @@ REPEATED = {
     "fit": dict(kind="FittingAttention"),
     "algorithm": dict(kind="Attention", algorithm={"name": "Looping"}, **STATEFUL),
 }
-KINDS = "Plain Fitting Pooling LateLoss LateFit Skipping BackToCpu OnCpu Visible Loaded Identities Hashed HostLabels Weighing WeighingOnGpu"
+KINDS = "Plain Fitting Pooling LateLoss LateFit Skipping BackToCpu OnCpu Visible Loaded Identities Hashed Weighing WeighingOnGpu"
 
 
 def experiment(kind, **keys):
@@ -121,8 +121,12 @@ def test_trials_pass_no_index_out_of_range_to_the_gpu(runs):
     assert runs["Identities"]["test_spread"][-1] > 0 and np.isfinite(runs["Hashed"]["test_loss"][-1])
 
 
-def test_a_test_loop_that_expects_labels_on_the_host_gets_the_remedy(runs):
-    assert "batches that are already on the GPU; call .cpu()" in read_notes(runs["HostLabels"])
+def test_a_test_loop_that_expects_labels_on_the_host_gets_the_remedy(home, monkeypatch):
+    monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "0")
+
+    code, output = call("run", "cuda_cases.py", *write_all(home, {"host": experiment("HostLabels")}), cwd=home)
+
+    assert code == 2 and "batches that are already on the GPU; call .cpu()" in output, output
 
 
 def test_batches_are_weighed_on_the_host_where_that_works(runs):

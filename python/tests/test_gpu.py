@@ -59,6 +59,7 @@ class Points(starling.Task):
         return nn.Sequential(nn.Linear(4, 6).requires_grad_(False), dropout, nn.Linear(6, 300), nn.Tanh(), nn.Linear(300, 3))
 
     def data(self, train):
+        torch.manual_seed(0 if train else 1)
         x = torch.randn(40 if train else 8, 4)
         return torch.utils.data.TensorDataset(x, x[:, :3].argmax(1))
 

@@ -56,6 +56,7 @@ class Work(starling.Task):
         return Net(self.log, self.normed, self.fault, self.bad_step)
 
     def data(self, train):
+        torch.manual_seed(0 if train else 1)
         return Samples(torch.randn(168 if train else 8, 64), torch.arange(168 if train else 8) % 10)
 """
 KINDS = ["Net", "Work"]

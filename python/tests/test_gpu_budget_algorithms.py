@@ -51,6 +51,7 @@ class Work(starling.Task):
         return Net()
 
     def data(self, train, client):
+        torch.manual_seed(2 * client + train)
         return torch.utils.data.TensorDataset(torch.randn(12, 64), torch.arange(12) % 10)
 
 class Inherited(starling.Algorithm):

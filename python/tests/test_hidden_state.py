@@ -312,11 +312,11 @@ def test_a_counter_in_a_slot_that_changes_results_is_rejected(folder):
     assert "Slots.clock: training changes this state" in output
 
 
-def test_other_state_gets_a_note_and_the_check_does_not_advance_it(folder):
+def test_state_that_cannot_be_tested_gets_a_note_and_the_check_does_not_advance_it(folder):
     code, output = run_algorithms(folder, "Reference", "Log", "Generator")
 
     assert code == 0, output
-    assert "Slots.clock: this changes during the run" in output
+    assert "Slots.clock" not in output
     assert "Generator.schedule: this changes during the run" in output
     models = [starling.load(path.parent).parameters for path in folder.rglob("manifest.json")]
     assert len(models) == 3

@@ -21,8 +21,8 @@ class Plain(starling.Task):
         return Net()
 
     def data(self, train):
-        rows = np.load("rows.npz")
-        return torch.utils.data.TensorDataset(torch.tensor(rows["X"]), torch.tensor(rows["y"]))
+        rows = [torch.tensor(np.load("rows.npz")[name]) for name in "Xy"]
+        return torch.utils.data.TensorDataset(*(part if train else part.flip(0) for part in rows))
 
 class Masked(Plain):
     def loss(self, model, batch):

@@ -61,7 +61,7 @@ class Penalised(Dropping):
 
 class AsTask(starling.Task):
     def model(self): return Plain()
-    def data(self, train): return list(zip(*torch.load("data.pt")))
+    def data(self, train): return list(zip(*torch.load("data.pt")))[::1 if train else -1]
 
 def normed(): return nn.Sequential(nn.BatchNorm1d(16), Dropping())
 

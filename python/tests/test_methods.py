@@ -40,7 +40,7 @@ def named(name, **options):
 
 
 EXAMPLES = {
-    "fedlc": {**named("FedLC"), **MOMENTUM},
+    "fedlc": {**named("FedLC", weighting="uniform"), **MOMENTUM},
     "fedamp": {**named("FedAMP", sigma=4.0), **PERSONAL},
     "epidemic": {**named("dfedavg"), **EPIDEMIC},
     "marina": {**named("LoggedMarina", p=0.5), **TOP, "local": {**SGD, "steps": 1}},
@@ -92,7 +92,7 @@ def runs(home):
         "tuned": {**named("Tuned"), **MOMENTUM, "evaluation": {"personalised": True, "stop_at_accuracy": 0.01}},
         "tuned-head": {**once, **named("Tuned"), **PERSONAL, "model": {**NET, "parts": {"personal": 1}}},
         "tuned-task": {**once, **named("Tuned"), **ADAM_TASK},
-        "fedavg-task": {**once, **named("fedavg", weighting="uniform"), **ADAM_TASK},
+        "fedavg-task": {**once, **named("fedavg", weighting="uniform"), **ADAM_TASK, **PERSONAL},
         "teaching": {**once, **named("Teaching"), **NORMED},
         "accumulating": {**once, **named("Accumulating")},
         "star": {**once, **named("Ignored"), "topology": {"kind": "Star"}},
@@ -102,7 +102,7 @@ def runs(home):
         "by-samples": {**once, **NORMED, **MOMENTUM, **named("BySamples", weighting="samples")},
         "uniform-buffers": {**once, **NORMED, **named("FedAMP")},
         "nearest": {**once, **named("FedProto", nearest=True), **PERSONAL, "output": {"state": True}},
-        **{f"distilling-{way}": {**once, **named("Distilling", way=way)} for way in ("copy", "first", "in-turn", "second", "later")},
+        **{f"distilling-{way}": {**once, **named("Distilling", way=way)} for way in ("copy", "first", "in-turn")},
         **{f"reading-{way}": {**once, **named("Reading", way=way)} for way in ("batches", "data", "backward", "layers")},
         **{f"measuring-{name}-{flag}": {**once, **keys, **named("Measuring", measures=flag)}
            for name, keys in MEASURED.items() for flag in (True, False)},
@@ -305,14 +305,11 @@ def test_own_weights_and_the_default_client_reproduce_fedavg_with_its_buffers(ru
 def test_a_copy_is_independent_and_correct_code_gets_no_note(runs):
     for way in "copy", "first", "in-turn":
         run = runs[f"distilling-{way}"]
-        assert run.hash == runs["distilling-first"].hash != runs["distilling-second"].hash
+        assert run.hash == runs["distilling-first"].hash
         assert run["error"][0] == 0 and "copy=True" not in read_notes(run)
 
 
 @pytest.mark.parametrize(("name", "note"), [
-    ("distilling-second", "also loaded v into student"),
-    ("distilling-second", "models[0] and models[1] are the same module"),
-    ("distilling-later", "also loaded v into student"),
     ("uniform-buffers", "averaged uniformly"),
     ("uniform-buffers", "model.buffers: { kind: personal }"),
     ("skipping", "returned without calling f.pack"),
@@ -397,6 +394,9 @@ def test_a_wrong_method_or_combination_is_rejected_before_the_run(home):
 def test_a_wrong_message_names_its_line(home):
     message = locate("WrongMessage", "def message") + ".*"
     assert_rejected(home, 1, {
+        "also loaded v into student": named("Distilling", way="second"),
+        "also loaded v into student, because": named("Distilling", way="later"),
+        r"models\[0\] and models\[1\] are the same module": named("Distilling", way="server"),
         message + "'u' is missing and 'v' is unknown": named("WrongMessage"),
         message + "'u' has shape .*declares other shapes": named("WrongMessage", way="shape"),
         message + "changes 'models' in place": named("WrongMessage", way="change"),

@@ -12,6 +12,7 @@ class Signs(starling.Task):
         return torch.nn.Linear(4, 2)
 
     def data(self, train):
+        torch.manual_seed(0 if train else 1)
         x = torch.randn(40, 4)
         return torch.utils.data.TensorDataset(x, (x[:, 0] > 0).long())
 

@@ -14,7 +14,7 @@ from test_clients import serve  # noqa: F401
 
 import starling
 from starling._common import tensors
-from starling._task.task_methods import TaskMethods
+from starling._task.task_methods import find_methods
 
 ROUNDS, RATE, BATCH = 3, 0.01, 8
 IN_ORDER = {"shuffle": False}
@@ -57,7 +57,7 @@ def runs(home):
         **{kind: experiment(kind, local=IN_ORDER) for kind in SCRIPTS},
         **{f"{kind}-parallel": experiment(kind, local=IN_ORDER, parallelism=2) for kind in SCRIPTS},
         "short": experiment("Gan", local=IN_ORDER, rounds=1),
-        "groups": experiment("Gpt", {"task_methods": ["none"]}, {**IN_ORDER, **GROUPS}),
+        "groups": experiment("GptWithoutOptimizer", local={**IN_ORDER, **GROUPS}),
         "passes": experiment("Fitting", {"passes": 2}, {"learning_rate_decay": 0.5}),
         "adam": experiment("Plain", local={**ADAM, **WARM_UP}),
         "own-adam": experiment("Optimizing", local=WARM_UP),
@@ -121,6 +121,7 @@ def test_a_fit_with_plain_sgd_matches_the_steps_of_the_engine(runs, name):
 
 def test_a_second_pass_over_the_loader_is_a_second_epoch(runs):
     assert runs["passes"].hash == runs["Fitting-decay"].hash
+    assert list(runs["passes"]["gradients"]) == list(runs["Fitting-decay"]["gradients"])
 
 
 @pytest.mark.parametrize("name", ["adam", "fedbn"])
@@ -142,10 +143,9 @@ def test_the_loss_is_told_its_round_client_and_step(runs, name):
     assert runs[name].parameters["1.bias"] == pytest.approx(start - RATE * slopes / 2, abs=1e-4)
 
 
-def test_a_task_that_uses_the_names_for_itself_trains_as_before(runs):
-    assert runs["names"].hash == runs["Plain-fedavg"].hash
-    assert "task_methods" not in (runs["names"].path / "experiment.yaml").read_text()
-    assert "OwnNames.fit is not called by Starling" in runs["names"].notes
+def test_methods_are_called_whatever_their_arguments_are_named(runs):
+    assert runs["names"].hash == runs["Fitting-fedavg"].hash
+    assert runs["names"]["test_batches"][-1] == 5
 
 
 def test_a_stored_run_keeps_its_steps_and_has_a_known_fault(tmp_path):
@@ -156,13 +156,10 @@ def test_a_stored_run_keeps_its_steps_and_has_a_known_fault(tmp_path):
     assert code == 0 or json.loads((stored / "manifest.json").read_text())["hashes"]["final"] in output, output
 
 
-def test_an_optimizer_that_an_algorithm_of_the_plug_in_calls_is_left_to_it(plug_in):
-    program = plug_in(
-        "import starling\n"
-        "class Work(starling.Task):\n    def optimizer(self, model, rate): ...\n"
-        "class Loop(starling.Algorithm):\n    def client(self, f, x): Work().optimizer(f.model(x), f.rate)\n")
-    assert TaskMethods(program.task("Work", {}), None).names == []
-    assert TaskMethods(program.task("Work", {}), ["optimizer"]).names == ["optimizer"]
+def test_a_stored_run_uses_only_the_methods_that_it_has_recorded(plug_in):
+    program = plug_in("import starling\nclass Work(starling.Task):\n    def optimizer(self, model, lr): ...\n")
+    assert find_methods(program.task("Work", {}), None) == ["optimizer"]
+    assert find_methods(program.task("Work", {}), []) == []
 
 
 def test_what_an_own_loop_would_ignore_is_rejected(home):
@@ -175,7 +172,9 @@ def test_what_an_own_loop_would_ignore_is_rejected(home):
         "evaluation.per_client: this needs loss values": experiment("Gan", evaluation={"per_client": True}),
         "Copying.fit returned another module": experiment("Copying"),
         "sample weights cannot be used, because batch_size: full": experiment("WeightedByMethod", local={"batch_size": "full"}),
-        "Plain does not define fit": experiment("Plain", {"task_methods": ["fit"]}),
+        "Starling calls every such method that Fitting defines": experiment("Fitting", {"task_methods": ["none"]}),
+        "Helping.fit must take the arguments (self, model, loader, step)": experiment("Helping"),
+        "Optimizing.optimizer: its state": experiment("Optimizing", local={"epochs": None, "steps": 1}),
     }
     code, output = call("run", "own_loops.py", *write_all(home, {f"bad{i}": keys for i, keys in enumerate(rejected.values())}), cwd=home)
     assert code == 2 and [message for message in rejected if message not in " ".join(output.split())] == [], output

@@ -34,6 +34,7 @@ class Fitting(starling.Task):
         return torch.nn.Linear(2, 2)
 
     def data(self, train):
+        torch.manual_seed(0 if train else 1)
         return torch.utils.data.TensorDataset(torch.randn(24, 2), torch.arange(24) % 2)
 
     def fit(self, model, loader, step):

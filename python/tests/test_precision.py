@@ -45,7 +45,7 @@ class Fitting(Work):
 
 class Arrays(starling.Client):
     def data(self, train):
-        return [1, 2]
+        return [1, 2] if train else [3]
 
     def parameters(self):
         return [torch.zeros(1).numpy()]

@@ -88,7 +88,7 @@ def test_predictions_for_a_raw_table_give_the_accuracy_and_loss_of_the_run(runs,
     assert_results(runs[kind], runs[kind].predict(place / "test.csv"))
 
 
-def test_a_sites_file_needs_no_recipe_and_its_buffers_replace_those_of_edited_code(runs, place, folder):
+def test_a_sites_file_needs_no_recipe_but_the_code_that_trained_it(runs, place, folder):
     content = (runs["Recurrent"].path / "model.safetensors").read_bytes()
     [length] = struct.unpack("<q", content[:8])
     header = json.loads(content[8:8 + length])
@@ -97,10 +97,11 @@ def test_a_sites_file_needs_no_recipe_and_its_buffers_replace_those_of_edited_co
     (folder / "model.safetensors").write_bytes(struct.pack("<q", len(text)) + text + content[8 + length:])
     (folder / "net.py").write_text(NET.replace("0.25", "9.0"))
 
-    *lines, note = call("predict", "net.py", folder, place / "test.csv")[1].splitlines()
+    code, output = call("predict", "net.py", folder, place / "test.csv")
 
-    assert "net.py has changed since the model was trained" in note
-    assert_results(runs["Recurrent"], parse_lines(lines))
+    assert code == 2 and "net.py has changed since the model was trained" in output
+    (folder / "net.py").write_text(NET)
+    assert_results(runs["Recurrent"], parse_lines(call("predict", "net.py", folder, place / "test.csv")[1].splitlines()))
 
 
 def test_an_edit_of_an_imported_module_is_named(place, folder):
@@ -110,7 +111,10 @@ def test_an_edit_of_an_imported_module_is_named(place, folder):
     run = run_all(folder, "plugin.py", {"run": {"data": data, "model": {"kind": "Softmax", "cpu_backend": "python"}}})["run"]
     (folder / "models.py").write_text(NET.replace("0.25", "9.0"))
 
-    assert "models.py has changed since" in call("predict", "plugin.py", run.path, place / "test.csv")[1]
+    code, output = call("predict", "plugin.py", run.path, place / "test.csv")
+
+    assert code == 2 and "models.py has changed since" in output
+    assert call("predict", run.path / "inputs" / "plugin.py", run.path, place / "test.csv")[0] == 0
 
 
 def test_stored_code_is_not_executed_unasked(runs, place):

@@ -91,7 +91,7 @@ def score(run, rows):
     return ((logits > 0) == is_ill).mean(), (logits[is_ill, None] > logits[~is_ill]).mean()
 
 
-@pytest.mark.parametrize(("ending", "loss", "kind", "is_probability", "note"), [
+@pytest.mark.parametrize(("ending", "loss", "kind", "is_probability", "fault"), [
     (".sigmoid()", "nn.BCELoss()", "logistic", True, None),
     (".sigmoid().squeeze(1)", "nn.BCELoss(reduction='sum')", "logistic", True, None),
     (".sigmoid().flatten()", "lambda p, y: F.binary_cross_entropy(p, y, 1 + 3 * y) + self.weight.norm()", "logistic", True, None),
@@ -99,20 +99,21 @@ def score(run, rows):
     ("", "nn.BCEWithLogitsLoss()", "logistic", False, None),
     ("", "lambda z, y: F.binary_cross_entropy(z.sigmoid(), y)", "logistic", False, None),
     (".sigmoid()", "nn.BCELoss()", "half_squared_error", False, None),
-    (".sigmoid()", "nn.MSELoss()", "logistic", False, "every sample counts as class 1"),
+    (".sigmoid()", "nn.MSELoss()", "logistic", True, None),
     (".sigmoid()", "nn.BCEWithLogitsLoss()", "logistic", False, "ends in a sigmoid, but its loss expects logits"),
     (".sigmoid().view(-1)", None, "logistic", False, "ends in a sigmoid, but its loss expects logits"),
     (".softmax(1)", None, "cross_entropy", False, "ends in a softmax, but its loss expects logits"),
     (".log_softmax(1)", None, "cross_entropy", False, None),
     (".softmax(1)", "lambda p, y: F.nll_loss(p.log(), y)", "cross_entropy", False, None),
 ])
-def test_the_probe_recognises_probabilities(plug_in, folder, ending, loss, kind, is_probability, note):
+def test_the_probe_recognises_probabilities(plug_in, folder, ending, loss, kind, is_probability, fault):
     outputs = 10 if kind == "cross_entropy" else 1
 
     found = probe(plug_in(NET.format(outputs=outputs, loss=loss, ending=ending)), folder, kind, outputs)
 
     assert found["returns_probabilities"] == is_probability
-    assert [note in text for text in found["notes"]] == ([True] if note else [])
+    assert [fault in text for text in found["faults"]] == ([True] if fault else [])
+    assert found["notes"] == []
 
 
 def test_one_output_for_two_classes_is_told_the_logistic_loss(plug_in, folder):
@@ -134,15 +135,11 @@ def test_the_metrics_are_those_of_the_saved_model(folder, patients):
         "dfedsam": {"algorithm": {"name": "dfedsam"}, "topology": {"kind": "ring"}},
         "onebit_adam": {"algorithm": {"name": "onebit_adam", "warmup_rounds": 3}},
         "econtrol": {"algorithm": {"name": "econtrol"}, "compression": {"up": {"kind": "top_k", "fraction": 0.5}}},
-        **{task: {"data": {"source": task, "clients": 4}, "model": {"kind": task, "loss": "logistic"}} for task in ("Clinic", "Twice")},
+        "clinic": {"data": {"source": "Clinic", "clients": 4}, "model": {"kind": "Clinic", "loss": "logistic"}},
     }
 
-    runs = run_all(folder, "net.py", {name.lower(): {**TABLE, **keys} for name, keys in changes.items()})
+    runs = run_all(folder, "net.py", {name: {**TABLE, **keys} for name, keys in changes.items()})
 
-    twice = runs.pop("twice")
-    assert "Twice.model ends in a sigmoid" in twice.notes
-    assert [finding["topic"] for finding in twice.findings if "ends in a sigmoid" in finding["text"]] == ["plug_in"]
-    assert twice._repr_html_().count("ends in a sigmoid") == 1
     for name, run in runs.items():
         assert (run["test_accuracy"][-1], run["auc"][-1]) == pytest.approx(score(run, patients), abs=1e-6), name
         assert "corrections: [probability-outputs]" in (run.path / "experiment.yaml").read_text()
@@ -155,9 +152,9 @@ def test_a_server_and_a_site_report_the_right_accuracy(folder, patients):
     server.start("net.py")
     try:
         names = [server.submit("net.py", file) for file in ("simulated.yaml", "real.yaml")]
-        translated = server.submit("net.py", "simulated.yaml", "--set", "model={ kind: Squashed, loss: logistic, cpu_backend: native }")
-        server.finish(translated)
-        assert server.request(f"/{translated}/files/report.html").count("Squashed ends in a sigmoid") == 1
+        squashed = "model={ kind: Squashed, loss: logistic, cpu_backend: native }"
+        code, output = call("submit", "net.py", "simulated.yaml", "--set", squashed, *server.options)
+        assert code == 2 and "Squashed ends in a sigmoid" in output, output
         succeed("join", "net.py", "--client-id", 0, "--data", "train.csv", "--test-data", "test.csv", "--state", "state", *server.options)
         for name in names:
             server.finish(name)

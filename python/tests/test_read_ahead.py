@@ -66,6 +66,10 @@ class Work(starling.Task):
         return nn.Sequential(nn.Dropout(0.1), nn.Linear(4, 3))
 
     def data(self, train):
+        return self.generate(train, 0)
+
+    def generate(self, train, client):
+        torch.manual_seed(2 * client + train)
         return Noisy(f"{self.log}.{'train' if train else 'test'}", 160 if train else 80)
 
     def loss(self, model, batch):
@@ -76,7 +80,7 @@ class Work(starling.Task):
 
 class Sites(Work):
     def data(self, train, client):
-        return super().data(train)
+        return self.generate(train, client)
 
 class Fitting(Work):
     def fit(self, model, loader, step):
@@ -88,6 +92,7 @@ class Fitting(Work):
 
 class Stateful(Work):
     def data(self, train):
+        torch.manual_seed(train)
         return torch.utils.data.Subset(Counting("stateful", 160), range(160))
 
 class Waiting(Work):

@@ -196,7 +196,7 @@ class Native(starling.Task):
         return Logged(f"{type(self).__name__}{self.threshold}.{train}")
 
 class Collating(Native):
-    def collate(self, samples):
+    def collate(self, samples, train):
         x, y = torch.utils.data.default_collate(samples)
         return x.add_(torch.rand(1)), y
 

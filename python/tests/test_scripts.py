@@ -50,6 +50,7 @@ class Cell(starling.Task):
         return torch.nn.Linear(2, 2)
 
     def data(self, train):
+        torch.manual_seed(0 if train else 1)
         x = torch.randn(40, 2)
         return torch.utils.data.TensorDataset(x, x.argmax(1))
 """

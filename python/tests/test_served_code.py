@@ -39,7 +39,7 @@ class Mean(starling.Client):
     def data(self, train):
         assert "STARLING_CERT_PASSWORD" not in os.environ
         wait_at("data")
-        return Path("values.txt").read_text().split()
+        return Path("values.txt").read_text().split()[::1 if train else -1]
 
     def parameters(self):
         return [np.zeros(1)]

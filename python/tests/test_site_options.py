@@ -17,7 +17,7 @@ class Count(starling.Client):
     rows: int = 64
 
     def data(self, train):
-        return list(range(int(os.environ.get("SITE_ROWS", self.rows))))
+        return [row + 1000 * train for row in range(int(os.environ.get("SITE_ROWS", self.rows)))]
 
     def parameters(self):
         return [np.zeros(1)]

@@ -38,7 +38,7 @@ import starling
 
 class Mean(starling.Client):
     def data(self, train):
-        return open("values.txt").read().split()
+        return open("values.txt").read().split()[::1 if train else -1]
 
     def parameters(self):
         return [np.zeros(1)]

@@ -1,4 +1,4 @@
-"""State that Starling does not carry is an error, a cache gets a note, and a task's `state` is averaged as in a plain loop."""
+"""State that Starling does not carry is an error, a cache is none, and a task's `state` is averaged as in a plain loop."""
 
 import copy
 import json
@@ -149,6 +149,21 @@ class Outside(Plain):
     def loss(self, model, batch):
         return super().loss(model, batch) * self.scale
 
+class Delayed(Plain):
+    def loss(self, model, batch, step):
+        model.bias.requires_grad_(step.round >= 3)
+        return super().loss(model, batch)
+
+class Thawing(Delayed):
+    def model(self):
+        model = super().model()
+        model.bias.requires_grad_(False)
+        return model
+
+class Repeating(Plain):
+    def fit(self, model, loader, step):
+        train(self, model, [*loader, *loader], torch.optim.SGD(model.parameters(), step.rate))
+
 class SelfTraining(nn.Linear):
     def train(self, inputs, labels):
         pass
@@ -215,10 +230,15 @@ class Number(starling.Algorithm):
 
 class Freezing(starling.Algorithm):
     def client(self, f, x):
-        anchor, model = f.model(x), f.model(x)
+        model = f.model(x)
         assert model.bias.requires_grad
         model.bias.requires_grad = False
         train(Plain(), model, (batch.inputs for batch in f.batches()), torch.optim.SGD(model.parameters(), f.rate))
+        return dict(dx=f.vector() - x)
+
+class Aliasing(starling.Algorithm):
+    def client(self, f, x):
+        anchor, model = f.model(x), f.model(x)
         return dict(dx=f.vector() - x)
 
 class Copying(starling.Algorithm):
@@ -300,7 +320,7 @@ def home(tmp_path_factory):
 @pytest.fixture(scope="module")
 def runs(home):
     found = run_all(home, "plug.py", {
-        **{kind: experiment(kind) for kind in ("Plain", "Teacher", "TeacherFit", "Log", "UnseededLog", "Outside")},
+        **{kind: experiment(kind) for kind in ("Plain", "Teacher", "TeacherFit", "Log", "UnseededLog")},
         **{name: experiment("Plain", name) for name in ("Freezing", "Misnamed")},
         **{name: {**COMPRESSED, "algorithm": {"name": name}} for name in ("Packed", "PackedLog")},
         **{kind: experiment(kind, "fedspeed", local={**LOCAL, "batch_size": 4}) for kind in ("Doubling", "InPlace", "Small")},
@@ -312,6 +332,7 @@ def runs(home):
         "Halved": experiment("Plain", {"name": "Halved", "rate": 2}),
         "Autocast": experiment("Autocast", options={"micro_batch": 4}),
         "two": experiment("Teacher", parallelism=2),
+        **{f"delayed-{rounds}": experiment("Delayed", rounds=rounds) for rounds in (2, 3)},
     })
     for run in found.values():
         run.notes += "\n".join(run.manifest.get("observations", []))
@@ -351,6 +372,10 @@ WRONG = [
     ({"model": {"kind": "linear"}, "algorithm": {"name": "Velocity"}}, ["Velocity.velocity", "keyword-only"]),
     (experiment("Plain", "ServerMomentum"), ["ServerMomentum.m", "positional"]),
     (experiment("Plain", {"name": "Packed", "scale": 0}), ["'dx' is not the packed one"]),
+    (experiment("Outside"), ["Outside.scale: these parameters get gradients"]),
+    (experiment("Plain", "Aliasing"), ["anchor and model are the same module", "copy=True"]),
+    (experiment("Thawing"), ["bias was frozen when the model was created"]),
+    (experiment("Repeating", "fednova"), ["Repeating.fit does not make exactly one pass"]),
     (experiment("Plain", "Number"), ["Number.client: 'dx' is a float"]),
 ]
 UNTRAINABLE = [(experiment("Complex"), ["weight is complex", "view_as_real"]), (experiment("Overriding"), ["SelfTraining.train replaces"])]
@@ -369,10 +394,9 @@ def test_what_would_make_a_result_wrong_is_an_error(home, cases, expected_code):
 
 
 @pytest.mark.parametrize(("name", "text"), [
-    ("Log", "Log.sizes: this changes"), ("UnseededLog", "UnseededLog.sizes: this changes"), ("PackedLog", "PackedLog.seen"),
+    ("UnseededLog", "UnseededLog.sizes: this changes"),
     ("Copying", "left the changing buffers untouched"), ("Copying", "the global model is evaluated"),
-    ("Heads", "no gradient in a step, such as 1.weight"), ("Freezing", "anchor and model are the same module"),
-    ("Misnamed", "nothing calls aggregate"), ("Outside", "Outside.scale: these parameters get gradients"),
+    ("Heads", "no gradient in a step, such as 1.weight"), ("Misnamed", "nothing calls aggregate"),
 ])
 def test_what_may_be_harmless_gets_a_note(runs, name, text):
     assert text in runs[name].notes
@@ -392,6 +416,7 @@ def test_the_checks_leave_correct_programs_alone(runs):
     assert runs["PackedLog"].hash == runs["Packed"].hash
     assert [note for note in runs["Plain"].notes.splitlines() if "Plain" in note] == ["Plain runs in Python, because it defines loss."]
     assert "state" not in runs["OwnOption"].notes
+    assert "sizes" not in runs["Log"].notes
 
 
 def test_a_run_of_an_earlier_worker_continues_with_a_note(home):
@@ -412,6 +437,12 @@ def test_a_layer_that_a_loop_freezes_keeps_its_value(runs):
     first = torch.nn.Linear(4, 4)
     assert runs["Freezing"].parameters["bias"].tolist() == first.bias.tolist()
     assert runs["Freezing"].parameters["weight"].tolist() != first.weight.tolist()
+
+
+def test_a_layer_that_is_created_unfrozen_trains_from_the_round_that_thaws_it(runs):
+    torch.manual_seed(1)
+    first = torch.nn.Linear(4, 4).bias.tolist()
+    assert runs["delayed-2"].parameters["bias"].tolist() == first != runs["delayed-3"].parameters["bias"].tolist()
 
 
 def test_init_sees_the_options(runs):

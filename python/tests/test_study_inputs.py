@@ -2,7 +2,6 @@
 
 import json
 import os
-import shutil
 import sqlite3
 import subprocess
 import sys
@@ -10,8 +9,6 @@ from contextlib import closing
 
 import pytest
 from conftest import SEARCH_PATH, call, write_all
-
-DIFFERS = "round 1 no longer gives the stored result"
 
 
 def run_study(program, experiments, seeds, folder, out="study"):
@@ -95,7 +92,7 @@ class Task(starling.Task):
 
     def data(self, train):
         x = %s
-        return TensorDataset(x, torch.arange(len(x)) %% 4)
+        return TensorDataset(x + (not train), torch.arange(len(x)) %% 4)
 
     def loss(self, model, batch):
         return nn.functional.cross_entropy(model(batch[0]), batch[1])
@@ -170,32 +167,29 @@ def test_the_copy_of_a_plug_in_with_its_library_is_the_same_code(folder, monkeyp
     assert code == 0 and "changed" not in output, output
 
 
-def check_warning_and_remedy(folder, program, arm, change):
-    (name,) = arm
-    run_study(program, arm, 1, folder)
-    assert DIFFERS not in run_study(program, arm, 2, folder)["output"]
-    change()
-
-    planned = run_study(program, arm, 3, folder)
-
-    before, after = planned["output"].split('"planned"')
-    assert planned["kept"] == 2 and DIFFERS in before and DIFFERS in after
-    assert f"delete {folder / 'study' / name}, and run" in after
-    assert DIFFERS in call("compare", "study", cwd=folder)[1]
-    shutil.rmtree(folder / "study" / name)
-    assert DIFFERS not in run_study(program, arm, 3, folder)["output"]
-    run_study(program, arm, 3, folder, out="new")
-    assert (folder / "study/runs.csv").read_text() == (folder / "new/runs.csv").read_text()
-
-
-def test_a_changed_setting_in_sqlite_gives_a_warning(folder):
+def test_a_changed_setting_in_sqlite_trains_the_arm_again_once(folder):
     def store(scale):
         with closing(sqlite3.connect(folder / "settings.db")) as database:
             database.execute(f"PRAGMA user_version = {scale}")
 
     store(1)
     (folder / "mine.py").write_text(SCALED % 'SCALE = __import__("sqlite3").connect("settings.db").execute("PRAGMA user_version").fetchone()[0]')
-    check_warning_and_remedy(folder, "mine.py", SCALED_ARM, lambda: store(2))
+    run_study("mine.py", SCALED_ARM, 1, folder)
+    store(2)
+
+    assert run_study("mine.py", SCALED_ARM, 1, folder)["reasons"] == ["round 1 gives another result"]
+    assert run_study("mine.py", SCALED_ARM, 2, folder)["kept"] == 1
+    run_study("mine.py", SCALED_ARM, 2, folder, out="new")
+    assert (folder / "study/runs.csv").read_text() == (folder / "new/runs.csv").read_text()
+
+
+def test_an_algorithm_that_is_not_repeatable_keeps_its_runs_with_a_note(folder):
+    (folder / "mine.py").write_text(SCALED % 'SCALE = __import__("random").SystemRandom().random()')
+    run_study("mine.py", SCALED_ARM, 1, folder)
+
+    planned = run_study("mine.py", SCALED_ARM, 1, folder)
+
+    assert planned["kept"] == 1 and "another result each time" in planned["output"]
 
 
 SAVING = """

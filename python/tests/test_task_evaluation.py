@@ -106,6 +106,46 @@ class Leaking(Loaders):
     def data(self, train):
         return super().data(train).dataset
 
+def generate(count, generator=None):
+    x = torch.stack([torch.randn(4, generator=generator) for _ in range(count)])
+    return data.TensorDataset(x, x.argmax(1))
+
+class Generating(Blobs):
+    def data(self, train):
+        return generate(64 if train else 16)
+
+class Splitting(Blobs):
+    def data(self, train):
+        return data.random_split(generate(80), [64, 16])[0 if train else 1]
+
+class GeneratingForClients(Blobs):
+    def data(self, train, client):
+        return generate(32 + client) if train else None
+
+class SeedingForClients(Blobs):
+    def data(self, train, client):
+        return generate(32 + client, torch.Generator().manual_seed(2 * client + train))
+
+class Attention(nn.Linear):
+    def forward(self, x):
+        return super().forward(x) * x.softmax(1)
+
+class Attending(Blobs):
+    def model(self):
+        return Attention(4, 4)
+
+class Normalised(Blobs):
+    def model(self):
+        return nn.Sequential(nn.Linear(4, 4), nn.Softmax(1))
+
+class MixingTests(Mixing):
+    def collate(self, samples):
+        return super().collate(samples, True)
+
+class BrokenEvaluation(Blobs):
+    def evaluate(self, model, loader):
+        raise ValueError("no such metric")
+
 class Repeated(Blobs):
     def data(self, train, client):
         return data.TensorDataset(*blobs(train * (client + 1)))
@@ -181,16 +221,15 @@ class Negative(Blobs):
     def sample_weights(self, data):
         return -data.tensors[1]
 """
-ACCURATE = ["Scaling", "MixingInLoss", "Mixing", "TrainingMode", "WithoutLoss", "Flower", "FixedSize", "Pairs", "Loaders", "Central"]
+ACCURATE = ["Scaling", "MixingInLoss", "Mixing", "TrainingMode", "WithoutLoss", "Flower", "FixedSize", "Pairs", "Loaders", "Central", "Attending"]
 NOTES = {
-    "Autoencoder": "the output does not look like one score per class",
-    "UnlabelledAutoencoder": "the output does not look like one score per class",
+    "Autoencoder": "is not evaluated",
+    "UnlabelledAutoencoder": "is not evaluated",
     "WithoutStatistics": "the reported metrics depend on local.batch_size",
     "Sized": "computed in batches of 16 samples",
     "ScalingWithNoise": "has no test_accuracy, because its loss transforms the inputs",
     "ScalingInFit": "is not evaluated",
     "WithoutLoss": "has no train_loss or test_loss",
-    "Leaking": "the test samples seem to be the training samples",
     "Repeated": "it is evaluated 2 times",
 }
 
@@ -212,7 +251,7 @@ def home(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def runs(home):
-    experiments = {kind: experiment(kind) for kind in [*ACCURATE, *NOTES, "Classifying"]}
+    experiments = {kind: experiment(kind) for kind in [*ACCURATE, *NOTES, "Classifying", "Splitting", "SeedingForClients"]}
     experiments["earlier"] = {**experiment("Sized"), "model": {"kind": "Sized", "micro_batch": 64}}
     return run_all(home, "evaluated.py", experiments)
 
@@ -226,7 +265,8 @@ def test_the_reported_accuracy_is_that_of_the_saved_model(home, runs, kind):
 def test_notes_explain_metrics_that_are_missing_or_misleading(runs):
     assert [kind for kind, note in NOTES.items() if note not in runs[kind].notes] == []
     assert np.isnan([runs["ScalingWithNoise"]["test_accuracy"], runs["ScalingInFit"]["test_accuracy"], runs["WithoutLoss"]["test_loss"]]).all()
-    for kind in "Scaling", "Mixing", "Flower", "FixedSize", "Loaders", "Central", "Classifying", "earlier":
+    assert np.isnan([runs["Autoencoder"]["test_loss"], runs["Autoencoder"]["test_accuracy"]]).all()
+    for kind in "Scaling", "Mixing", "Flower", "FixedSize", "Loaders", "Central", "Classifying", "Splitting", "SeedingForClients", "earlier":
         assert re.fullmatch(r"\w+ runs (in Python|on Starling's native kernels), .*", runs[kind].notes), kind
 
 
@@ -259,6 +299,12 @@ def test_only_runs_with_corrected_metrics_record_the_correction(runs):
 def test_errors_name_their_cause_and_remedy(home):
     rejected = {
         "Penalised": "a trial before round 1, which calls loss on 2 samples in evaluation mode and without gradients",
+        "Leaking": "Leaking.data: the test samples are training samples",
+        "Generating": "Generating.data: the test samples are training samples",
+        "GeneratingForClients": "generates the same samples for every client",
+        "Normalised": "Normalised.model ends in a softmax",
+        "MixingTests": "MixingTests.collate draws random numbers",
+        "BrokenEvaluation": "no such metric",
         "Streaming": "returned an IterableDataset, but Starling reads samples by index",
         "Distributed": "with a DistributedSampler, which Starling cannot follow",
         "Percent": "return a share from 0 to 1",

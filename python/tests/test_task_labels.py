@@ -69,7 +69,7 @@ class Parity(starling.Task):
         return nn.Linear(10, self.classes)
 
     def data(self, train):
-        return torch.utils.data.Subset(Digits(300, lambda label: label % self.classes), range(200 if train else 50))
+        return torch.utils.data.Subset(Digits(300, lambda label: label % self.classes), range(200) if train else range(205, 255))
 
 class Labelled(Parity):
     def labels(self, data):

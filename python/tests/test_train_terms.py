@@ -23,7 +23,7 @@ class OwnOptimizer(starling.Task):
         return nn.Linear(3, 3)
 
     def data(self, train):
-        return [(torch.eye(3)[i % 3] + i / 30, i % 3) for i in range(30)]
+        return [(torch.eye(3)[i % 3] + i / 30, i % 3) for i in (range(30) if train else range(30, 60))]
 
     def optimizer(self, model, rate):
         return torch.optim.Adam(model.parameters(), rate)
@@ -73,6 +73,9 @@ MOMENTUM = {"local": {"steps": 3, "batch_size": 16, "learning_rate": 0.1, "momen
 CASES = {"native": ("native", {}), "python": ("python", {}), "native-momentum": ("native", MOMENTUM), "python-momentum": ("python", MOMENTUM)}
 
 
+TWO_STEPS = {"steps": 2, "batch_size": 4, "learning_rate": 0.1}
+
+
 def keys(name, backend="native", model={}, **options):
     return {"rounds": 2, "algorithm": {"name": name, **options}, "model": {"kind": "Net", "cpu_backend": backend, **model}}
 
@@ -101,7 +104,7 @@ def test_both_terms_equal_the_explicit_loop_and_mu_equals_fedprox(folder):
     ({"mu": 0.0}, "OwnOptimizer", "cannot add mu or drift"),
 ])
 def test_terms_that_cannot_be_applied_are_rejected(folder, options, task, expected):
-    of_task = {"data": {"source": task, "clients": 4}, "model": {"kind": task}} if task else {}
+    of_task = {"data": {"source": task, "clients": 4}, "model": {"kind": task}, "local": TWO_STEPS} if task else {}
 
     code, output = call("run", "net.py", *write_all(folder, {"wrong": {**keys("Terms", "python", **options), **of_task}}), cwd=folder)
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Starling.Training.Data.Sources;
 
 namespace Starling.Joining;
 
@@ -59,12 +60,13 @@ internal sealed class ReadyMessage(JoinRequest request, Welcome welcome, StateFo
             LaterKeys = { welcome.LaterKeys },
             ProgramSha256 = programHash,
             LeastSum = (uint)(request.Secure ?? 0),
-            HasOtherColumns = data.Reader!.HasOtherColumns,
         };
-        if (data.Reader.OwnColumns is not { } columns)
+        if (data.Reader!.OwnColumns is not { } columns)
             return ready;
 
         request.Report($"the experiment names no columns, so the features are {Names.List(columns, "columns")}");
+        if (SiteReader.AreNumbered(columns))
+            return ready;
         string[] keys = [.. columns.Select(Names.KeyOf)];
         ready.ColumnHashes = ByteString.CopyFrom([.. HashNames(keys.Order(StringComparer.Ordinal)), .. HashNames(keys)]);
         return ready;

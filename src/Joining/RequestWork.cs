@@ -222,8 +222,6 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
                 + "or TestSamples.");
         }
 
-        if (!welcome.SupportsEvaluation)
-            request.Report("note: the server runs an earlier version, which does not ask clients to evaluate.");
         _evaluation = new(setup, test, _personal, welcome.Metrics);
     }
 

@@ -54,18 +54,17 @@ internal sealed class RunRepetition
         }
     }
 
-    /// <summary>Returns whether round 1 gives the recorded state hash. It is not evaluated.</summary>
-    public bool RepeatsFirstRound(CancellationToken cancellation)
+    /// <summary>Returns the state hash after round 1, which is not evaluated, or null if it diverges.</summary>
+    public string? HashFirstRound(CancellationToken cancellation)
     {
-        var recorded = MetricsCsv.Read(_folder.Metrics)[0].StateHash;
         var setup = Simulator.Load(RunProgram.LoadExperiment(_folder, _catalogue), _target);
         try
         {
-            return new RoundLoop(setup).TrainFirstRound(cancellation).StateHash == recorded;
+            return new RoundLoop(setup).TrainFirstRound(cancellation).StateHash;
         }
         catch (DivergedException)
         {
-            return false;
+            return null;
         }
     }
 

@@ -69,8 +69,7 @@ class Member:
         self._metrics = set(welcome.metrics)
         self.ready = wire.Ready(
             samples=len(x), kernel_signature=self.kernel_signature, least_sum=self.least, evaluates=bool(self._test),
-            later_keys=sorted(KNOWN.intersection(welcome.later_keys)), column_hashes=reader.column_hashes,
-            has_other_columns=reader.has_other_columns)
+            later_keys=sorted(KNOWN.intersection(welcome.later_keys)), column_hashes=reader.column_hashes)
         if self._states.record_hashes(reader.hashes):
             report("note: the samples differ from those with which this client last joined the experiment")
         self.ready.train_hash = self._states.hash_with_secret(reader.hashes[0])

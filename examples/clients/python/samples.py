@@ -25,14 +25,13 @@ class Reader:
         self._configuration = configuration
         self._labels = [label] if label else [welcome.label_column or "label", "label"]
         self._report = report
-        self.has_other_columns = False
         self.hashes: List[bytes] = []  # of the samples of each file that was read
         self._columns = [_key_of(name) for name in welcome.columns]
 
     @property
     def column_hashes(self) -> bytes:
         """The value of Ready.column_hashes."""
-        if self._welcome.columns or not self._columns:
+        if self._welcome.columns or not self._columns or "0" in self._columns:
             return b""
         return b"".join(hashlib.sha256("\n".join(names).encode()).digest() for names in (sorted(self._columns), self._columns))
 
@@ -71,8 +70,8 @@ class Reader:
         self._columns = self._columns or names
         if names == self._columns:
             return others
-        if not set(names) & set(self._columns):
-            self.has_other_columns = True
+        # pandas writes 0, 1, 2, … above columns without names.
+        if "0" in names + self._columns and not set(names) & set(self._columns):
             self._report(f"note: {path} has none of the experiment's columns, so its features are read by position")
             return others
         if missing := [name for name in self._columns if names.count(name) != 1]:

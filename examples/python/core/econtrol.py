@@ -19,6 +19,7 @@ import starling
 class EControl(starling.Algorithm):
     eta: float = 0.1        # η; with top-k, keep it at or below the fraction that is sent
 
+    weighting = "uniform"       # as in the paper, all clients count equally
     feeds_error_back = True     # so compression.up.error_feedback does not add the error a second time
     device_tensors = True       # in a run on a GPU, create your own tensors with device=x.device
 

@@ -18,6 +18,7 @@ class FedAU(starling.Algorithm):
     interval_cutoff: int = 50                       # K
     server_learning_rate: Optional[float] = None    # η_g
 
+    weighting = "uniform"       # the estimated weights replace those of the samples
     device_tensors = True       # in a run on a GPU, create your own tensors with device=x.device
 
     # State has the model's shape, unless init gives it another.

@@ -2,9 +2,6 @@
 FedAvg: McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017.
 
 Each participant trains a copy of the global model x, and the server adds the weighted mean of their updates.
-
-This class equals the built-in fedavg if both have the same algorithm.weighting. The paper and the built-in default to
-"samples", but a Python algorithm defaults to "uniform".
 """
 
 from torch import Tensor

@@ -22,6 +22,7 @@ class FedSpeed(starling.Algorithm):
     rho: float = 0.1        # ρ, the radius of the perturbation
     alpha: float = 1.0      # α, the weight of the perturbed gradient
 
+    weighting = "uniform"       # the duals assume that all clients count equally
     passes = 2                  # gradients per step
     device_tensors = True       # in a run on a GPU, create your own tensors with device=x.device
 

@@ -27,6 +27,7 @@ class OneBitAdam(starling.Algorithm):
     beta2: float = 0.999        # β₂
     epsilon: float = 1e-4       # ε; ReLU networks diverge with the paper's 1e-8
 
+    weighting = "uniform"       # as in the paper, all clients count equally
     feeds_error_back = True     # so compression.up.error_feedback does not add the error a second time
     device_tensors = True       # in a run on a GPU, create your own tensors with device=x.device
 

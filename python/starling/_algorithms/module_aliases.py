@@ -57,18 +57,18 @@ class ModuleAliases:
             vars(self._module)[_WATCH] = _CopyWatch(caller, lambda: len(self._list_holders(caller.f_locals)) > 1)
 
     def check_variables(self, variables: Dict[str, Any]) -> None:
-        """Add a note if several of these variables, or of their elements, are the module."""
+        """Fail if several of these variables, or of their elements, are the module."""
         names = self._list_holders(variables)
         containers = [name.rpartition("[")[0] for name in names]
         # One variable and one list, as in `both = [student, teacher]`, can hold the result of the same call.
         if len(set(containers)) < len(names) or (len(names) > 1 and self._holder):
-            self._add_note(f"{names[0]} and {names[1]} are the same module")
+            self._reject(f"{names[0]} and {names[1]} are the same module")
 
     def close(self) -> None:
-        """Add the notes at the end of the method. Its frame still has its variables, because this object refers to it."""
+        """Check the variables at the end of the method. Its frame still has its variables, because this object refers to it."""
         watch: Optional[_CopyWatch] = vars(self._module).pop(_WATCH, None)
         if watch is not None and watch.is_copied and not self._loaded.equal(self._read_values()):
-            self._add_note(f"copy.deepcopy({self._argument}.model(v)) also loaded v into {self._holder}")
+            self._reject(f"copy.deepcopy({self._argument}.model(v)) also loaded v into {self._holder}")
         for frame in self._frames if self._has_replaced else []:
             self.check_variables(frame.f_locals)
         self._frames = []
@@ -82,9 +82,9 @@ class ModuleAliases:
                 names += [f"{name}[…]" for item in value.values() if item is self._module]
         return names
 
-    def _add_note(self, finding: str) -> None:
+    def _reject(self, finding: str) -> None:
         method = f"{self._argument}.model"
-        notes.add(f"{finding}, because {method} always returns one object; for a separate model, use {method}(v, copy=True).")
+        notes.reject_new(f"{finding}, because {method} always returns one object; for a separate model, use {method}(v, copy=True).")
 
 
 class _CopyWatch:

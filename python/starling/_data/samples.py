@@ -50,15 +50,19 @@ def write(file: IO[bytes], datasets: Datasets) -> Dict[str, Array]:
 
 
 def notes_on(name: str, arrays: Dict[str, Array], datasets: Datasets) -> List[str]:
-    """Return notes if the arrays that `write` returned are large, or differ from a second reading of the first samples."""
+    """Return a note if the arrays that `write` returned are large."""
     size = sum(array.nbytes for array in arrays.values())
-    notes = [_describe_memory(name, size, datasets)] if size > _LARGE else []
+    return [_describe_memory(name, size, datasets)] if size > _LARGE else []
+
+
+def list_faults(name: str, arrays: Dict[str, Array], datasets: Datasets) -> List[str]:
+    """Return an error if those arrays differ from a second reading of the first samples."""
     if not any(_differs(data, arrays[f"{prefix}X"]) for prefix, data in islice(_splits(datasets).items(), 2)):
-        return notes
+        return []
     return [
-        *notes,
-        f"{name} returns different samples each time it is read, as with random transforms, but it is read only once, so every epoch "
-        "sees the same samples. To augment images in every step, use a starling.Task, or data.augment without the transforms."
+        f"{name} returns different samples each time it is read, as with random transforms, but it is read only once, so every epoch would "
+        "see the same ones. To augment images in every step, use a starling.Task, or data.augment without the transforms. If it generates "
+        "its samples, create them in its constructor."
     ]
 
 
@@ -83,9 +87,13 @@ def _splits(datasets: Datasets) -> Dict[str, Any]:
 
 
 def _differs(data: Any, inputs: Array) -> bool:
+    # A stream may shuffle its samples.
+    is_stream = hasattr(data, "__iter__")
     with suppress(Exception):       # a stream may not allow a second pass
         for sample, first in zip(islice(_each(data), _REREAD), inputs):
-            if not np.array_equal(np.atleast_1d(np.asarray(sample[0], dtype=np.float32)), first, equal_nan=True):
+            again = np.atleast_1d(np.asarray(sample[0], dtype=np.float32))
+            candidates: Any = inputs if is_stream else [first]
+            if not any(np.array_equal(again, one, equal_nan=True) for one in candidates):
                 return True
     return False
 

@@ -7,7 +7,7 @@ The engine wraps a few of a run's training calls in `checked`. If such a call ch
 from __future__ import annotations
 
 from contextlib import ExitStack
-from typing import TYPE_CHECKING, Any, Callable, List, Optional, Union
+from typing import TYPE_CHECKING, Any, Callable, List, Optional, Set, Union
 
 import numpy as np
 
@@ -38,6 +38,8 @@ class StateCheck:
         self._clients = clients
         self._worker = worker
         self._algorithms = algorithms
+        # The variables that have changed without affecting a repeated call, such as caches and logs.
+        self._harmless: Set[str] = set()
 
     @engine_call
     def checked(self, name: str, arguments: List[Any], may_repeat: bool, dim: int) -> Any:
@@ -73,11 +75,15 @@ class StateCheck:
             results = [slice(dim, 2 * dim)] if algorithms is None else algorithms.result_places
             if model is not None:
                 model.check_tensors(repetition.run if repetition is not None and algorithms is not None else None)
-            if repetition is not None and any(changes) and repetition.depends_on(watches, changes, results):
-                _reject_state([label for labels in changes for label in labels], name)
+            changed = [label for labels in changes for label in labels]
+            is_state = repetition.depends_on(watches, changes, results) if repetition is not None and changed else None
+            if is_state:
+                _reject_state(changed, name)
                 return answer
+            if is_state is False:
+                self._harmless.update(changed)
         for watch in watches:
-            _note_changes(watch, name)
+            _note_changes(watch, name, self._harmless)
         return answer
 
     def _list_watches(self, name: str) -> List[VariableWatch]:
@@ -112,11 +118,11 @@ class _Repetition:
         finally:
             self._memory[:] = first
 
-    def depends_on(self, watches: List[VariableWatch], changes: List[List[str]], results: List[slice]) -> bool:
-        """Whether the changed variables are certain to affect the call's results. They keep their values."""
+    def depends_on(self, watches: List[VariableWatch], changes: List[List[str]], results: List[slice]) -> Optional[bool]:
+        """Whether the changed variables affect the call's results, or None if that is unknown. They keep their values."""
         backups = [watch.back_up(labels) for watch, labels in zip(watches, changes)]
         if None in backups:
-            return False
+            return None
 
         def run_and_restore() -> Any:
             memory = self.run()
@@ -125,11 +131,13 @@ class _Repetition:
             return memory
 
         second = run_and_restore()
-        if second is None or _are_close(self._memory, second, results):
+        if second is None:
+            return None
+        if _are_close(self._memory, second, results):
             return False
         # If equal variables do not give equal results either, the cause is elsewhere, such as an unseeded generator.
         third = run_and_restore()
-        return third is not None and _are_close(second, third, results)
+        return True if third is not None and _are_close(second, third, results) else None
 
 
 def _answers(handler: object, call: str) -> bool:
@@ -148,7 +156,7 @@ def _reject_state(labels: List[str], call: str) -> None:
     )
 
 
-def _note_changes(watch: VariableWatch, call: str) -> None:
+def _note_changes(watch: VariableWatch, call: str, harmless: Set[str]) -> None:
     changed = watch.find_notable_changes()
     generators = [label for label in changed if watch.is_random(label)]
     if generators:
@@ -156,7 +164,7 @@ def _note_changes(watch: VariableWatch, call: str) -> None:
             f"{notes.list_names(generators)}: a worker's clients share this random number generator, so results depend on parallelism and "
             "on resuming; use the global generators, which Starling seeds."
         )
-    if others := [label for label in changed if label not in generators]:
+    if others := [label for label in changed if label not in generators and label not in harmless]:
         notes.add(
             f"{notes.list_names(others)}: this changes during the run, but is neither kept per client nor stored. That is harmless for a "
             f"cache or a log. Otherwise, {TRAINING[call].remedy}."

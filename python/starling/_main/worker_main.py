@@ -21,7 +21,7 @@ from .._plugin.plugin_loader import Program
 from .._protocol.areas import Areas
 from .._protocol.calls import engine_call
 from .._protocol.connection import Arena, Connection
-from .._task.task_methods import TaskMethods
+from .._task.task_methods import find_methods
 from .._worker.client_worker import ClientWorker
 from .._worker.portable_fork import PortableFork, read_instruction_set
 from .state_check import StateCheck
@@ -75,7 +75,7 @@ class PlugInCalls:
         needs_labels: bool, is_optional: bool,
     ) -> Dict[str, Any]:
         task = self._program.task(kind, options)
-        has_weights = "sample_weights" in TaskMethods(task, methods).names
+        has_weights = "sample_weights" in find_methods(task, methods)
         data = TaskData(task, {})
         if is_optional:
             train = [client for client in train if data.is_available(2 * client)]

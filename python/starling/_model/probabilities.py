@@ -44,8 +44,8 @@ def convert_to_logits(probabilities: Tensor) -> Tensor:
 
 
 def describe_final_activation(name: str, activation: str) -> str:
-    """Return the note for a model whose loss applies its final activation a second time."""
-    return f"{name} ends in a {activation}, but its loss expects logits, so training and the metrics suffer; remove that layer."
+    """Return the error for a model whose loss applies its final activation a second time."""
+    return f"{name} ends in a {activation}, but its loss expects logits, so it would hardly train; remove that layer."
 
 
 def _name_operation(node: Any) -> str:

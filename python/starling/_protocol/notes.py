@@ -17,6 +17,11 @@ def reject(text: str) -> None:
     report("fault", text)
 
 
+def reject_new(text: str) -> None:
+    """Make the current call fail, because the user's code is not followed. A run from before that rule continues, with a finding."""
+    report("unfollowed", text)
+
+
 def report(kind: str, *values: str) -> None:
     """Queue a finding of one of the kinds that RunFindings.cs and FileFindings.cs read."""
     _pending.append([kind, *values])

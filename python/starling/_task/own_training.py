@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from typing import Any, Dict, Optional, Sequence
+from typing import Any, Dict, Optional, Sequence, Tuple
 
 import torch
 from torch import Tensor, nn
@@ -17,8 +17,12 @@ from .task_loader import BatchSource, Loader, read_ahead_of
 from .task_network import TaskNetwork
 
 
-def train_client(network: TaskNetwork, samples: Sequence[Reference], source: BatchSource, call: Dict[str, Any]) -> Tensor:
-    """Train from the network's parameters, and return the new ones, shape (d). `call` has one entry of `rates` for each local step."""
+def train_client(network: TaskNetwork, samples: Sequence[Reference], source: BatchSource, call: Dict[str, Any]) -> Tuple[Tensor, int]:
+    """
+    Train from the network's parameters. `call` has one entry of `rates` for each local step.
+
+    Returns the new parameters, shape (d), and the number of samples that `fit` has taken from its loader.
+    """
     network.step = Step(call["round"], call["client"])
     network.begin(training=True)
     source = read_ahead_of(network, source, len(call["rates"]))
@@ -28,7 +32,7 @@ def train_client(network: TaskNetwork, samples: Sequence[Reference], source: Bat
     seeds.seed_all(call["seed"])
     if "fit" in network.methods:
         call_fit(network, loader, call["rates"][0])
-        _note_other_length(network, loader)
+        _check_passes(network, loader, call["needs_one_pass"])
     else:
         _minimise_loss(network, source, call["rates"], call["clip_norm"])
     network.constants.check()
@@ -38,7 +42,7 @@ def train_client(network: TaskNetwork, samples: Sequence[Reference], source: Bat
     result = network.memory.vector()
     if any(call["rates"]) and torch.equal(result, network.memory.flat.cpu()):
         notes.add(f"{network.name}: local training changed no parameter; train the module that you are given, and not a copy or a global one.")
-    return result
+    return result, loader.samples_taken
 
 
 def call_fit(network: TaskNetwork, loader: Loader, rate: float) -> None:
@@ -95,9 +99,11 @@ def _compute_gradients(network: TaskNetwork, samples: Sequence[Reference], clip_
     return mean
 
 
-def _note_other_length(network: TaskNetwork, loader: Loader) -> None:
-    if loader.batches_taken != len(loader):
-        notes.add(
-            f"{network.name}.fit does not make exactly one pass over its loader, but step counts, gradient counts and simulated time assume "
-            "that. One pass already has all of local.epochs or local.steps. To give clients unequal work, set local.partial_work."
+def _check_passes(network: TaskNetwork, loader: Loader, needs_one_pass: bool) -> None:
+    if loader.batches_taken == 0:
+        notes.add(f"{network.name}.fit takes no batch from its loader, so gradient counts and simulated time assume one pass over it.")
+    elif needs_one_pass and loader.batches_taken != len(loader):
+        notes.reject_new(
+            f"{network.name}.fit does not make exactly one pass over its loader, on which simulated time and fednova rely; remove the loop "
+            "over epochs, and set local.epochs, which one pass already covers. To give clients unequal work, set local.partial_work."
         )

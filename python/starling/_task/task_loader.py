@@ -46,6 +46,7 @@ class Loader:
         self.sampler = range(len(samples))
         self.batch_size = batch_size
         self.batches_taken = 0
+        self.samples_taken = 0
 
     def __len__(self) -> int:
         return self._length
@@ -56,8 +57,10 @@ class Loader:
         for number in range(first, first + self._length):
             # Reading seeds the generators, which must not interrupt the random numbers of the user's loop.
             with seeds.preserved():
-                batch = self._network.collated(self._source(number))
+                samples = self._source(number)
+                batch = self._network.collated(samples)
             self.batches_taken += 1
+            self.samples_taken += len(samples)
             yield batch
 
 

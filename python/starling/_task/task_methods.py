@@ -1,21 +1,13 @@
-"""
-Finds the optional methods of a task.
-
-A task that is older than these methods may use their names for its own purposes. So they are not attributes of `Task`, and a method counts
-only if it has the documented arguments and the plug-in does not call it itself.
-"""
+"""Finds the optional methods of a task. They are not attributes of `Task`, because their absence selects Starling's own training."""
 
 from __future__ import annotations
 
-import dis
 import inspect
-import sys
-from types import CodeType
-from typing import Any, Iterator, List, Optional, Sequence, Set
+from typing import Any, List, Optional, Sequence
 
 from .._reflection import options
-from ..algorithm import Algorithm
-from ..task import Step, Task
+from .._reflection.method_errors import create_method_error
+from ..task import Task
 
 _ARGUMENTS = {
     "fit": ["model", "loader", "step"],
@@ -25,66 +17,34 @@ _ARGUMENTS = {
 }
 
 
-class TaskMethods:
+def find_methods(task: Any, recorded: Optional[Sequence[str]]) -> List[str]:
     """
-    The optional methods and arguments that Starling uses (`names`), and `notes` on those that it ignores.
+    Return the optional methods and arguments that Starling uses. `recorded` are those of a run that has started, or None.
 
-    `listed` is the value of `model.task_methods`, or None to decide from the code. Raises TypeError if the task lacks a listed method.
+    Raises TypeError if a method has another number of arguments, or if the task lacks a recorded one.
     """
+    if not isinstance(task, Task):
+        return []
+    names = [name for name in _ARGUMENTS if _is_method(task, name) and (recorded is None or name in recorded)]
+    if recorded is None and {"fit", "optimizer"} <= set(names):
+        names.remove("optimizer")
+    for name in names:
+        _check_arguments(task, name)
+    for method, argument in ("loss", "step"), ("collate", "train"):
+        parameter = options.signature(getattr(task, method)).parameters.get(argument)
+        name = f"{method}_{argument}"
+        if parameter is not None and (recorded is None or name in recorded or parameter.default is options.EMPTY):
+            names.append(name)
+    if missing := [name for name in recorded or () if name not in (*names, "none")]:
+        raise TypeError(f"model.task_methods: {type(task).__name__} does not define {missing[0]}; give the code that the run started with")
+    return names
 
-    def __init__(self, task: Any, listed: Optional[Sequence[str]]) -> None:
-        self._task = task
-        self._name = type(task).__name__
-        self._listed = listed
-        self.names: List[str] = []
-        self.notes: List[str] = []
-        if not isinstance(task, Task):
-            return
-        for method in _ARGUMENTS:
-            if self._uses_method(method):
-                self.names.append(method)
-        for method, argument in ("loss", "step"), ("collate", "train"):
-            if self._passes_argument(method, argument):
-                self.names.append(f"{method}_{argument}")
-        if missing := [name for name in listed or () if name not in (*self.names, "none")]:
-            raise TypeError(f"model.task_methods: {self._name} does not define {missing[0]}; remove it from this list")
 
-    def _uses_method(self, name: str) -> bool:
-        method = getattr(self._task, name) if _is_method(self._task, name) else None
-        if method is None or self._listed is not None:
-            return method is not None and name in (self._listed or ())
-        wanted = _ARGUMENTS[name]
-        is_called = name in _find_used_attributes(type(self._task), outside=name)
-        if not _has_arguments(method, wanted):
-            if not is_called:
-                self.notes.append(f"{self._name}.{name} is not called by Starling, because its arguments are not (self, {', '.join(wanted)}).")
-            return False
-        if "fit" in self.names:
-            if name == "optimizer" and not is_called:
-                self.notes.append(f"{self._name}.optimizer is not called by Starling, because the task has a fit; call it there.")
-            return name != "optimizer"
-        if is_called:
-            self.notes.append(
-                f"{self._name}.{name} is not called by Starling, because the plug-in seems to call it itself; to change that, list it in "
-                "model.task_methods."
-            )
-        return not is_called
-
-    def _passes_argument(self, name: str, argument: str) -> bool:
-        method = getattr(self._task, name)
-        parameter = options.signature(method).parameters.get(argument)
-        if parameter is None:
-            return False
-        if parameter.default is options.EMPTY:
-            return True
-        if self._listed is not None:
-            return f"{name}_{argument}" in self._listed
-        if argument == "train" and parameter.default is True:
-            return True
-        if argument == "step" and parameter.default is None and set(Step._fields) & set(_read_attributes(method)):
-            return True
-        self.notes.append(f"{self._name}.{name}: the argument {argument} keeps its default; remove the default to let Starling pass it.")
-        return False
+def list_notes(task: Any, methods: Sequence[str]) -> List[str]:
+    """Return a note if a task has an `optimizer` that neither Starling nor its `fit` calls."""
+    if "fit" not in methods or not _is_method(task, "optimizer") or "optimizer" in inspect.unwrap(task.fit).__code__.co_names:
+        return []
+    return [f"{type(task).__name__}.optimizer is not called by Starling, because the task has a fit; call it there."]
 
 
 def find_python_reason(kind: type) -> Optional[str]:
@@ -106,40 +66,9 @@ def _is_method(task: Task, name: str) -> bool:
     return inspect.isfunction(getattr(value, "__func__", value))
 
 
-def _has_arguments(method: Any, wanted: List[str]) -> bool:
-    signature = options.signature(method)
+def _check_arguments(task: Task, name: str) -> None:
     try:
-        signature.bind(*wanted)
+        options.signature(getattr(task, name)).bind(*_ARGUMENTS[name])
     except TypeError:
-        return False
-    return list(signature.parameters)[:len(wanted)] == wanted
-
-
-def _find_used_attributes(kind: type, outside: str) -> Set[str]:
-    """Return the attributes that the task's other methods read from `self`, and those that the algorithms in its file read from others."""
-    used: Set[str] = set()
-    for base in kind.__mro__:
-        for name, method in vars(base).items():
-            if name != outside:
-                used.update(_read_attributes(method, of_self=True))
-    for value in list(getattr(sys.modules.get(kind.__module__), "__dict__", {}).values()):
-        if issubclass(type(value), type) and issubclass(value, Algorithm):
-            for method in vars(value).values():
-                used.update(_read_attributes(method))
-    return used
-
-
-# The bytecode is read, because a class from a notebook has no source file.
-def _read_attributes(code: Any, of_self: bool = False) -> Iterator[str]:
-    if inspect.isfunction(code) or inspect.ismethod(code):
-        code = getattr(inspect.unwrap(code), "__code__", None)
-    if not isinstance(code, CodeType):
-        return
-    instructions = [instruction for instruction in dis.get_instructions(code) if instruction.opname != "EXTENDED_ARG"]
-    for owner, instruction in zip(instructions, instructions[1:]):
-        # From Python 3.13 on, one instruction may name two variables.
-        is_self = owner.argrepr.split(", ")[-1] == "self"
-        if instruction.opname in ("LOAD_ATTR", "LOAD_METHOD") and is_self == of_self:
-            yield instruction.argval
-    for constant in code.co_consts:
-        yield from _read_attributes(constant, of_self)
+        problem = f" must take the arguments (self, {', '.join(_ARGUMENTS[name])}); if Starling should not call it, rename it"
+        raise create_method_error(type(task), name, problem) from None

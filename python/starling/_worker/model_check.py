@@ -28,6 +28,7 @@ class ModelCheck:
         self._tensors = TensorWatch(network.module)
         self._scratch: Set[str] = set()
         self._has_moved_buffers = False
+        self._has_gradients = False
         self.has_algorithm = False
         self.variables = VariableWatch(task, network.module)
         self.set_by_data: List[str] = []
@@ -55,13 +56,15 @@ class ModelCheck:
         if call != "gradient":
             self._check_buffers_moved()
         elif outside := self.variables.find_outside_parameters():
-            notes.add(
-                f"{notes.list_names(outside)}: these parameters get gradients, but are not part of the model, so they are not trained; "
+            notes.reject_new(
+                f"{notes.list_names(outside)}: these parameters get gradients, but are not part of the model, so they would not be trained; "
                 "make them submodules of the model, or call requires_grad_(False) on them."
             )
 
     def check_tensors(self, repeat: Optional[Callable[[], Any]] = None) -> None:
         """Reject a change to a frozen parameter or a constant buffer. `repeat` runs an algorithm's client once more."""
+        if self._has_gradients:
+            self._check_thawed()
         changed = self._tensors.find_changes({*self._network.buffers.tensors, *self._scratch})
         if not changed:
             return
@@ -120,9 +123,16 @@ class ModelCheck:
         self._check_parameters(before, used)
         if used and len(used) < len(self._trained):
             notes.report("unused", *(name for name in self._trained if name not in used))
-        if thawed := [name for name, p in network.module.named_parameters() if name in self._tensors.frozen and p.grad is not None]:
-            notes.add(f"{self._name}: {thawed[0]} was frozen when the model was created, so it is not trained; create it unfrozen.")
+        self._has_gradients = True
         return loss
+
+    # The gradient of such a parameter is never cleared, so the check after the last round finds it too.
+    def _check_thawed(self) -> None:
+        if thawed := [name for name, p in self._network.module.named_parameters() if name in self._tensors.frozen and p.grad is not None]:
+            notes.reject_new(
+                f"{self._name}: {thawed[0]} was frozen when the model was created, so it would never be trained; create it unfrozen, and "
+                "freeze it in the rounds that should leave it alone, as in layer.requires_grad_(step.round >= 3)."
+            )
 
     def _check_parameters(self, before: Tensor, used: Dict[str, Tensor]) -> None:
         for (name, p), given in zip(self._trained.items(), before.split_with_sizes([p.numel() for p in self._trained.values()])):
@@ -131,8 +141,9 @@ class ModelCheck:
             if name in self._network.ties.names or now.equal(given) or torch.allclose(now, given, rtol=1e-5, atol=1e-8, equal_nan=True):
                 continue
             # A pruning mask that is applied before every use gives the same outputs either way.
-            is_masked = bool(((now == given) | ((now == 0) & (given != 0))).all()) and bool((now < 0).any())
-            (notes.add if is_masked else notes.reject)(
+            if ((now == given) | ((now == 0) & (given != 0))).all() and (now < 0).any():
+                continue
+            notes.reject(
                 f"{self._name}: the forward pass or the loss changes the trained parameter {name}, but Starling takes only the gradient "
                 "and discards that change; train in a task's own `fit` or `optimizer`, or compute with a changed copy of the parameter. "
                 "If it belongs to an EMA teacher, freeze it and list it in the task's `state`."

@@ -67,8 +67,12 @@ class TaskCalls:
             self.network.read_ahead.expect(references(fields), is_new)
 
     @training_call(STATE_REMEDY)
-    def fit_task(self, rows: int, call: Dict[str, Any]) -> None:
-        """Runs a task's own training on a client's samples, and writes the result to the second vector. The engine forms the batches."""
+    def fit_task(self, rows: int, call: Dict[str, Any]) -> int:
+        """
+        Runs a task's own training on a client's samples, and writes the result to the second vector. The engine forms the batches.
+
+        Returns the number of samples that `fit` has taken from its loader.
+        """
         inputs, _, end = self._worker.view_samples(rows)
 
         def fetch_batch(number: int) -> List[Reference]:
@@ -76,11 +80,13 @@ class TaskCalls:
             count = int(self._worker.view_memory(end, 1, torch.int32))
             return references(self._worker.view_memory(end + 1, count * inputs.shape[1]).view(count, -1))
 
-        def train() -> None:
+        def train() -> int:
             with self._worker.lent(call["are_frozen"]):
-                self._worker.vector(1).copy_(train_client(self.network, references(inputs), fetch_batch, call))
+                result, samples = train_client(self.network, references(inputs), fetch_batch, call)
+                self._worker.vector(1).copy_(result)
+            return samples
 
-        self._worker.strict_mode.run(train)
+        return self._worker.strict_mode.run(train)
 
     def create(self, model: Dict[str, Any], traits: Dict[str, Any], buffers: Optional[str]) -> TaskNetwork:
         task = self._create_task(model)

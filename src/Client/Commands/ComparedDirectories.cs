@@ -69,6 +69,6 @@ internal sealed class ComparedDirectories
         _studies.Add(study);
         _studiedRuns.AddRange(runs);
         Runs.AddRange(runs.Select(run => run.Folder));
-        Warnings.AddRange(InputWarnings.Collect(folder, arms));
+        Warnings.AddRange(InputWarnings.Collect(arms));
     }
 }

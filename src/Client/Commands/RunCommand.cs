@@ -221,9 +221,9 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
     }
 
     // These are apart from the others, so that a run in this process does not load what speaks to servers.
-    private async Task CheckAsync(IReadOnlyList<CheckedFile> files, ServerConnection server, CancellationToken cancellation)
+    private static async Task CheckAsync(IReadOnlyList<CheckedFile> files, ServerConnection server, CancellationToken cancellation)
     {
-        await CheckedFile.CompareBuildsAsync(files, server, terminal, cancellation);
+        await CheckedFile.CompareBuildsAsync(files, server, cancellation);
         if (files.Count > 1)
             await CheckedFile.CheckAsync(files, server, cancellation);
     }

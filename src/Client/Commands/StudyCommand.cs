@@ -28,7 +28,7 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
     /// <summary>The value of <c>--keep-checkpoints</c>.</summary>
     public bool KeepsCheckpoints { get; init; }
 
-    /// <summary>Compares the server's C# code with this program's. The default, null, warns of a difference.</summary>
+    /// <summary>Compares the server's C# code with this program's. The default, null, rejects a difference.</summary>
     public BuildCheck? Builds { get; init; }
 
     /// <summary>The places of <c>--gpus</c>, or null.</summary>
@@ -71,21 +71,20 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
         };
         Study study;
         StudyForecast forecast;
-        StoredRunFindings findings;
+        IReadOnlyList<string> checkNotes;
         using (ShowsProgress && terminal.IsInteractive ? new StatusArea(terminal, _ => ["Checking the runs…"]) : null)
         {
             var arms = await Task.Run(() => loader.Load(cancellation), cancellation);
             var remote = server is null ? null : await ConnectAsync(server, arms, cancellation);
             study = await Task.Run(() => Plan(request, folder, arms, loader.DescribeInvocation(), remote), cancellation);
-            forecast = await Task.Run(() => study.Forecast(cancellation), cancellation);
-            findings = await Task.Run(() => study.CheckStoredRuns(TimeProvider.System, cancellation), cancellation);
+            (forecast, checkNotes) = await Task.Run(() => study.CheckStoredRuns(TimeProvider.System, cancellation), cancellation);
         }
 
-        foreach (var note in loader.Notes.Concat(validator.Notes).Concat(findings.Notes))
+        foreach (var note in loader.Notes.Concat(validator.Notes).Concat(checkNotes))
             terminal.Error.WriteLine($"note: {note}");
         if (forecast.CountRuns(RunAction.Keep) < forecast.Runs && validator.EvaluationNote is { } evaluation)
             terminal.Error.WriteLine($"note: {evaluation}");
-        foreach (var warning in study.Warnings.Concat(findings.Warnings))
+        foreach (var warning in study.Warnings)
             Warn(warning);
         if (request.Launcher is { } launcher && IsJson)
             study.RoundFinished = new LauncherEvents(terminal, study, launcher.ReportsRounds).ReportRound;
@@ -113,7 +112,7 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
     private async Task<IRemoteRuns> ConnectAsync(ServerConnection server, PlannedArm[] arms, CancellationToken cancellation)
     {
         var places = await server.CountPlaces(cancellation);
-        var builds = Builds ?? BuildCheck.CreateWarning(server, terminal);
+        var builds = Builds ?? BuildCheck.CreateForCommand(server);
         foreach (var arm in arms)
             await builds.CompareAsync(arm.Experiment, cancellation);
         return new RemoteRuns(terminal, server, places) { Builds = builds };

@@ -14,11 +14,14 @@ internal sealed class BuildCheck(ServerConnection server, Action<string> report)
     private Task<IReadOnlyList<SiloBuild>>? _asking;
     private IReadOnlyList<SiloBuild> _builds = [];
 
-    /// <summary>Returns the check of a command. It only warns, because the edit may be outside the model.</summary>
+    /// <summary>Returns the check of a command.</summary>
+    public static BuildCheck CreateForCommand(ServerConnection server) => new(server, difference => throw new InputException(difference));
+
+    /// <summary>Returns the check of a call that allows other code.</summary>
     public static BuildCheck CreateWarning(ServerConnection server, Terminal terminal) =>
         new(server, difference => terminal.Error.WriteLine($"warning: {difference}"));
 
-    /// <summary>Returns the check of a program's call, which throws, because nobody would see a warning.</summary>
+    /// <summary>Returns the check of a program's call, which can allow other code.</summary>
     public static BuildCheck CreateStrict(ServerConnection server) =>
         new(server, difference => throw new StarlingException($"{difference} To train anyway, pass allowOtherCode: true."));
 

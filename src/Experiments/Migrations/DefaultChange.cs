@@ -50,6 +50,7 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
         new(ServerRate, "0.1", Derived, one => Is(one, "fedavgm") || LacksAdaptiveRate(one)) { Value = _ => 0.1 },
         new(ServerRate, "1", Derived, one => Is(one, "fedau")) { Value = _ => 1.0 },
         new(Weighting, GlobalObjectives.Uniform, Derived, one => Is(one, "fedavgm")),
+        new(Weighting, GlobalObjectives.Uniform, Derived, PlugInChecks.WeighsPythonBySamples),
         new("algorithm.epsilon", "1e-8", Derived, one => Is(one, "onebit_adam")) { Value = _ => 1e-8 },
         new(Lambda, "10", Derived, HasStaleDuals) { Value = _ => 10.0 },
         new(KeepState, "false", Derived, LacksKeepState) { Value = _ => false },

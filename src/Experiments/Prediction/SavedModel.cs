@@ -90,7 +90,8 @@ internal sealed class SavedModel
         var module = new SavedModule(_path, kind, Description, _manifest);
         var (model, values) = module.Create(task, tensors, recipe?.CreateOptions(kind) ?? ParseModel(_catalogue).Options, recipe?.Seed);
         CopyTensors(tensors, model.Parameters, values, $"{Kind} with {features} features; {SavedModule.Remedy}");
-        return new(model, values, HasClasses ? classes : 0, [.. module.ListNotes(model, _catalogue.Program!)]);
+        module.CheckUnchanged(model, _catalogue.Program!);
+        return new(model, values, HasClasses ? classes : 0, [.. model.Module!.Notes]);
     }
 
     private void CopyTensors(IReadOnlyList<SafeTensor> tensors, ParameterLayout layout, float[] values, string misfit)

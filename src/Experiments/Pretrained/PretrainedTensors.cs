@@ -30,8 +30,6 @@ internal sealed class PretrainedTensors(Architecture model, RandomKey key)
     public IReadOnlyList<SafeTensor> Adapt(IReadOnlyList<SafeTensor> tensors)
     {
         var prefix = MeasurePrefix([.. tensors.Select(tensor => tensor.Name)], model.Layout);
-        if (prefix > 0)
-            _notes.Add($"model.init: the prefix '{tensors[0].Name[..prefix]}' is removed from all names.");
         return ReplaceHead([.. tensors.Select(tensor => tensor with { Name = tensor.Name[prefix..] })]);
     }
 

@@ -13,8 +13,8 @@ internal sealed class ReuseCheck(RunSetup setup)
     private RunInputs Current => field ??= RunInputs.From(setup);
 
     /// <summary>Whether a run's inputs are those of the experiment. The caller compares the keys and the kernels.</summary>
-    public bool IsUnchanged(StoredRun run) =>
-        !Heterogeneity.HasOtherGap(run.Manifest, setup) && !run.ListMissingCopies(setup).Any() && IsUnchanged(run.Inputs);
+    public bool IsUnchanged(StoredRun run) => !run.IsOutdated
+        && !Heterogeneity.HasOtherGap(run.Manifest, setup) && !run.ListMissingCopies(setup).Any() && IsUnchanged(run.Inputs);
 
     /// <inheritdoc cref="IsUnchanged(StoredRun)"/>
     public bool IsUnchanged(RunInputs inputs)
@@ -37,6 +37,8 @@ internal sealed class ReuseCheck(RunSetup setup)
         var changed = IsUnchanged(run.Inputs) ? [] : NameCauses(run.Inputs);
         if (changed.Count == 0)
             changed.AddRange(run.ListMissingCopies(setup).Select(name => name == GraphFile.Name ? "the model" : name));
+        if (changed.Count == 0 && run.IsOutdated)
+            return ["round 1 gives another result"];
         if (changed.Count == 0 && run.IsShorterThan(setup) && run.HasKernelsOf(setup))
             return [$"more rounds, and {DescribeObstacle(run)}"];
 

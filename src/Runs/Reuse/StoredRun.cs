@@ -3,7 +3,12 @@ namespace Starling.Runs.Reuse;
 /// <summary>A run directory that a study might reuse.</summary>
 internal sealed class StoredRun(RunFolder folder, Manifest manifest)
 {
+    private const string OutdatedMark = "outdated.txt";
+
     public RunFolder Folder => folder;
+
+    /// <summary>Whether a study has found that the user's code now reads something else, although no record shows it.</summary>
+    public bool IsOutdated => File.Exists(folder.In(OutdatedMark));
 
     public Manifest Manifest => manifest;
 
@@ -38,6 +43,9 @@ internal sealed class StoredRun(RunFolder folder, Manifest manifest)
     /// <summary>Hashes the keys of a resolved file that stay the same when a study replaces a run.</summary>
     public static string ComputeFamily(string text) =>
         Configuration.GroupOf(Configuration.Of(text).Where(key => key.Name is not ("rounds" or "model.cpu_backend" or "corrections")));
+
+    public void MarkOutdated() =>
+        AtomicFile.Write(folder.In(OutdatedMark), "Round 1 of this arm gave another result later, so its study no longer uses this run.\n");
 
     public bool HasKernelsOf(RunSetup setup) => manifest.KernelSignature == setup.Kernels;
 

@@ -188,8 +188,7 @@ internal sealed class ClientSession : IDisposable
             SecureReplies.Admit(Slot, ready);
         if (Slot.FindOtherCode(ready) is { } otherCode)
             await Task.Run(() => _services.Silo.Store.RecordOtherCode(Slot.Experiment.Id, Slot.Client, otherCode));
-        if (await Task.Run(() => SiteRegistration.Register(Slot, ready, _services.Silo.Store)) is { } note)
-            Post(new() { Note = note });
+        await Task.Run(() => SiteRegistration.Register(Slot, ready, _services.Silo.Store));
         Ready = ready;
         Blobs.ReleaseSamples();
         await Attach();

@@ -7,9 +7,8 @@ internal static class SiteRegistration
 {
     private const int KeyedHashBytes = 40;
 
-    /// <returns>A note for the client's user, or null.</returns>
-    /// <exception cref="RpcException">A hash is malformed, the columns are in another order, or the client must not evaluate.</exception>
-    public static string? Register(Slot slot, Ready ready, ExperimentStore store)
+    /// <exception cref="RpcException">A hash is malformed, the columns differ, or the client must not evaluate.</exception>
+    public static void Register(Slot slot, Ready ready, ExperimentStore store)
     {
         // Sites evaluate a model before its commit. After a crash, they would get it again with other noise, which ε does not cover.
         if (ready.Evaluates && slot.Setup.Privacy is { HasSecretNoise: true } privacy && privacy.After(1) is not null)
@@ -21,16 +20,17 @@ internal static class SiteRegistration
 
         var round = store.RoundsFinished(slot.Experiment.Id) + 1;
         var data = new ManifestSiteData(round, slot.Name, (int)ready.Samples, ReadHash(ready.TrainHash), ReadHash(ready.TestHash));
-        var note = ready.ColumnHashes.IsEmpty ? null : CompareColumns(slot, ready.ColumnHashes.Span);
-        var unnamed = ready.HasOtherColumns ? $"Client {slot.Client} lacks the expected column names, and was read by position." : null;
         var earlier = slot.Experiment.Sites.FindSite(slot.Client);
+
+        // A stored run continues with a site that it has admitted with other columns.
+        if (earlier?.ColumnNote is null)
+            CheckColumns(slot, ready);
         var site = new JoinedSite(slot.Name, data.Samples, slot.Setup.Experiment.Federation.ShareModel)
         {
             Data = SiteChanges.Append(earlier?.ListData() ?? [], data),
-            ColumnNote = note ?? unnamed ?? earlier?.ColumnNote,
+            ColumnNote = earlier?.ColumnNote,
         };
         slot.Experiment.Sites.AddSite(slot.Client, site, ready.Evaluates);
-        return note;
     }
 
     private static string? ReadHash(ByteString hash) => hash.Length switch
@@ -40,24 +40,27 @@ internal static class SiteRegistration
         _ => throw Incoming.Violation($"Ready.train_hash and Ready.test_hash must have 0 or {KeyedHashBytes} bytes."),
     };
 
-    private static string? CompareColumns(Slot slot, ReadOnlySpan<byte> hashes)
+    private static void CheckColumns(Slot slot, Ready ready)
     {
         const int half = BlobLimits.HashBytes;
+        if (ready.HasOtherColumns)
+            throw RejectColumns("Your table has none of the experiment's columns; rename its columns.");
+        var hashes = ready.ColumnHashes.Span;
+        if (hashes.IsEmpty)
+            return;
         if (hashes.Length != 2 * half)
             throw Incoming.Violation($"Ready.column_hashes must have 0 or {2 * half} bytes.");
         var own = new SiteColumns(slot.Client, Convert.ToHexString(hashes[..half]), Convert.ToHexString(hashes[half..]));
         var first = slot.Experiment.Sites.AddColumns(own);
         if (first.Names != own.Names)
+            throw RejectColumns($"Client {first.Client} joined with other column names; use its names, in its order.");
+        if (first.Order != own.Order)
         {
-            return $"Client {slot.Client} has other column names than client {first.Client} had, and features are matched by position; "
-                + "list them in data.columns to match them by name.";
+            throw RejectColumns(
+                $"Client {first.Client} joined with the same columns in another order; use that order, or have the columns listed in the "
+                + "experiment's data.columns, so that they are matched by name.");
         }
-
-        if (first.Order == own.Order)
-            return null;
-        throw new RpcException(new(
-            StatusCode.FailedPrecondition,
-            $"Client {first.Client} joined with the same columns in another order; use that order, or have the columns listed in the "
-            + "experiment's data.columns, so that they are matched by name."));
     }
+
+    private static RpcException RejectColumns(string message) => new(new(StatusCode.FailedPrecondition, message));
 }

@@ -15,6 +15,9 @@ internal sealed record TaskReport(bool HasScores, bool ScoresClasses, bool HasOw
     /// <summary>Whether it has a loss function, from which gradients can be computed. The default is true.</summary>
     public bool HasGradient { get; init; } = true;
 
+    /// <summary>Whether its own optimiser has a state, such as momentum.</summary>
+    public bool HasOptimizerState { get; init; }
+
     /// <summary>Whether the correction <c>task-evaluation</c> changes its results.</summary>
     public bool NeedsCorrection { get; init; }
 

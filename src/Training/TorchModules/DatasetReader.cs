@@ -10,6 +10,8 @@ internal sealed class DatasetReader(string name, utils.data.Dataset data, bool i
     // An index is below 2³¹, so no test sample shares its seed with a training sample.
     private const ulong FirstTestSeed = 1UL << 31;
 
+    private const int ComparedSamples = 8;
+
     private string SampleNoun => isTest ? "test sample" : "sample";
 
     /// <summary>Returns the fields of the first sample.</summary>
@@ -31,7 +33,7 @@ internal sealed class DatasetReader(string name, utils.data.Dataset data, bool i
 
     /// <summary>Returns some rows from the first on, shape (count, width). A shorter dataset is repeated.</summary>
     /// <exception cref="InputException">A sample cannot be read or packed.</exception>
-    public float[] ReadRows(SampleFields fields, long count)
+    public float[] ReadRows(SampleFields fields, long count, ulong seedOffset = 0)
     {
         var width = (int)fields.Width;
         var available = CountSamples();
@@ -40,19 +42,26 @@ internal sealed class DatasetReader(string name, utils.data.Dataset data, bool i
         {
             var index = row % available;
             using var scope = NewDisposeScope();
-            var packed = GuardedPass.Run(() => UseSample(index, sample => fields.Pack(sample, NameSample(index))));
+            var packed = GuardedPass.Run(() => UseSample(index, sample => fields.Pack(sample, NameSample(index)), seedOffset));
             MemoryMarshal.Cast<byte, float>(packed.bytes).CopyTo(rows.AsSpan(row * width, width));
         }
 
         return rows;
     }
 
+    /// <summary>Whether the first samples depend on libtorch's random numbers, as with random transforms.</summary>
+    public bool IsRandom(SampleFields fields)
+    {
+        var count = Math.Min(ComparedSamples, CountSamples());
+        return !ReadRows(fields, count).SequenceEqual(ReadRows(fields, count, seedOffset: FirstTestSeed / 2));
+    }
+
     /// <summary>Returns the start of an error about a sample.</summary>
     public string NameSample(long index) => $"data.source: {SampleNoun} {index} of {name}";
 
-    private T UseSample<T>(long index, Func<Dictionary<string, Tensor>, T> use)
+    private T UseSample<T>(long index, Func<Dictionary<string, Tensor>, T> use, ulong seedOffset = 0)
     {
-        var seed = (ulong)index + (isTest ? FirstTestSeed : 0);
+        var seed = seedOffset + (ulong)index + (isTest ? FirstTestSeed : 0);
         var step = $"reading {SampleNoun} {index} of {name}";
         try
         {

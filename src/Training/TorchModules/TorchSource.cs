@@ -13,9 +13,10 @@ internal sealed class TorchSource(string name, utils.data.Dataset train, utils.d
     private readonly DatasetReader? _test = test is null ? null : new(name, test, isTest: true);
     private readonly Dictionary<bool, SourceData> _read = [];
     private SampleFields? _fields;
+    private bool? _isRandom;
 
     public Kind<SourceData, DataTask> CreateKind() =>
-        new(name, "A TorchSharp dataset.", [SourceOptions.TestFraction, .. SourceOptions.Dealt], (_, task) => Read(task.NeedsAllFields))
+        new(name, "A TorchSharp dataset.", [SourceOptions.TestFraction, .. SourceOptions.Dealt], (_, task) => Read(task))
         {
             HasTorchDataset = true,
             Traits = label is null ? [Trait.ClassLabels.RuledOut("was added without a label field")] : [],
@@ -30,10 +31,18 @@ internal sealed class TorchSource(string name, utils.data.Dataset train, utils.d
         return (fields, _train.ReadRows(fields, ModuleInputs.TrialSamples));
     });
 
-    private SourceData Read(bool needsAllFields) => UseDataset(fields =>
+    private SourceData Read(DataTask task) => UseDataset(fields =>
     {
+        var needsAllFields = task.NeedsAllFields;
         if (!_read.TryGetValue(needsAllFields, out var data))
             _read[needsAllFields] = data = ReadSamples(fields, needsAllFields ? null : FindInput(fields));
+        if (_isRandom ??= _train.IsRandom(fields) || _test?.IsRandom(fields) == true)
+        {
+            task.Origin.Reject(
+                $"data.source: {name} returns different samples each time it is read, as with random transforms, but it is read only "
+                + "once. Augment images with data.augment or in the loss of a task, and create generated samples in the constructor.");
+        }
+
         return data;
     });
 
@@ -60,7 +69,7 @@ internal sealed class TorchSource(string name, utils.data.Dataset train, utils.d
             tests = tests.WithClasses(classes);
         }
 
-        return new(samples, tests) { Findings = [.. CheckRepetition(fields)] };
+        return new(samples, tests);
     }
 
     private static Dataset ReadSplit(DatasetReader reader, SampleFields fields, SampleField? labelField, SampleField? input)
@@ -126,16 +135,5 @@ internal sealed class TorchSource(string name, utils.data.Dataset train, utils.d
         throw new InputException(
             $"data.source: {name} has {count:N0} samples of {fields.Width:N0} values, which take {bytes / 1e9:0.##} GB as float32, but at "
             + $"most {limit / 1e9:0.##} GB fit in this process; use fewer or smaller samples.");
-    }
-
-    private IEnumerable<RunFinding> CheckRepetition(SampleFields fields)
-    {
-        if (_train.ReadRows(fields, count: 1).SequenceEqual(_train.ReadRows(fields, count: 1)))
-            yield break;
-        yield return new(
-            Severities.Warning,
-            Topics.PlugIn,
-            $"data.source: {name} returns another sample each time that it is read, so its runs cannot be repeated, resumed or sent to a "
-            + "server. Draw random numbers only from libtorch's default generator.");
     }
 }

@@ -39,6 +39,10 @@ public sealed class PythonTableTests : IDisposable
                 return nn.ModuleList(layers)
 
             def data(self, train):
+                return self.generate(train, 0)
+
+            def generate(self, train, client):
+                torch.manual_seed(2 * client + train)
                 return [{"tokens": torch.randint(9, (2 + i % 4,)), "class": i % 3} for i in range(17 if train else 6)]
 
             def labels(self, data):
@@ -56,7 +60,7 @@ public sealed class PythonTableTests : IDisposable
 
         class Sites(Pool):
             def data(self, train, client):
-                return super().data(train)
+                return self.generate(train, client)
         """;
 
     private static readonly (string Column, string Keys)[] _buffers =

@@ -92,8 +92,8 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
 
         var table = await Compare(ids);
         Assert.DoesNotContain("arm1 cannot", table);
-        Assert.Contains("arm2: cannot be compared with arm0, because client 1 evaluated only one of them", table);
-        Assert.Contains("arm3: cannot be compared with arm0, because client 1 evaluated them on different samples", table);
+        Assert.Contains("arm2 cannot be compared with arm0: client 1 evaluated only one of them", table);
+        Assert.Contains("arm3 cannot be compared with arm0: client 1 evaluated them on different samples", table);
     }
 
     [Fact(Timeout = 120_000)]
@@ -104,7 +104,7 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
         foreach (var (id, train) in ids.Zip([Sites["train-0.csv"], edited]))
             await Task.WhenAll(SiteFixture.Join(CreateRequest(id, 0) with { DataFile = train }), SiteFixture.Join(CreateRequest(id, 1)));
 
-        Assert.Contains("arm1: cannot be compared with arm0, because client 0 trained them on different samples", await Compare(ids));
+        Assert.Contains("arm1 cannot be compared with arm0: client 0 trained them on different samples", await Compare(ids));
     }
 
     [Fact(Timeout = 120_000)]
@@ -152,14 +152,19 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
     }
 
     [Fact(Timeout = 120_000)]
-    public async Task DifferentHeaders_GetANoteAtTheSiteAndInTheRun()
+    public async Task OfSitesWithDifferentHeaders_TheSecondIsRejected_UntilItRenamesThem()
     {
         var id = await Submit(2, data: SiteFixture.Shape);
         string[] files = [WriteFile("a,b,c,label\n1,2,3,ill\n"), WriteFile("b_kg,a,c,label\n1,2,3,well\n")];
-        await Task.WhenAll(files.Select((file, site) => SiteFixture.Join(CreateRequest(id, site) with { DataFile = file, TestDataFile = null })));
+        Task<JoinEnd>[] joins = [Join(0, files[0]), Join(1, files[1])];
 
-        Assert.Contains("has other column names", ReadNotes(id));
-        Assert.Single(Printed, line => line.Contains("has other column names"));
+        var rejected = Array.IndexOf(joins, await Task.WhenAny(joins));
+
+        Assert.Contains("other column names", (await joins[rejected]).Message);
+        Assert.Equal(await Join(rejected, files[1 - rejected]), await joins[1 - rejected]);
+
+        Task<JoinEnd> Join(int site, string file) =>
+            SiteFixture.Join(CreateRequest(id, site) with { DataFile = file, TestDataFile = null });
     }
 
     private async Task<string> RunRegression(int clients, double learningRate, string more, bool dropsThirdNode = false)

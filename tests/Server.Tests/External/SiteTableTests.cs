@@ -14,7 +14,7 @@ public sealed class SiteTableTests : IDisposable
     [InlineData("outcome,body_weight,dose\nwell,70,1.5\n", "^$")]
     [InlineData("\uFEFFPatient;Body Weight;DOSE;label\r\nMiller;70;1,5;well\r\n", "^$")]
     [InlineData("dose,body_weight,label\n1.5,70,1\n", "read as indices")]
-    [InlineData("a,b,label\n1.5,70,well\n", "read by position")]
+    [InlineData("0,1,label\n1.5,70,well\n", "read by position")]
     [InlineData("1.5,70,well\n", "has no header")]
     [InlineData("dose,body_weight,dose,label\n1.5,70,3,well\n", "are read as 'dose.1'")]
     public void ATable_IsReadInTheOrderOfTheExperiment(string text, string note)
@@ -30,6 +30,7 @@ public sealed class SiteTableTests : IDisposable
 
     [Theory]
     [InlineData("dose,height,label\n1,2,ill\n", "needs the columns 'body_weight'")]
+    [InlineData("a,b,label\n1.5,70,well\n", "needs the columns 'dose'")]
     [InlineData("dose,body_weight,label,label\n1,2,ill,ill\n", "two columns are named 'label'")]
     [InlineData("dose,body_weight,label\n1,2,cured\n", "'cured' is not one of the experiment's classes")]
     [InlineData("dose,body_weight,y\n1,2,ill\n", "set --label")]

@@ -22,6 +22,7 @@ public sealed class ModuleFaultTests : IDisposable
         ["share 'buffer'"] = CreateKind(() => CreateWithBuffer(_tensor.Value, (y, _) => y)),
         ["'buffer' differs between two instances"] = CreateKind(() => CreateWithBuffer(tensor(++_calls), (y, _) => y)),
         ["create lasting ones in the constructor"] = CreateKind(() => CreateCaching()),
+        ["remove its sigmoid or softmax"] = CreateKind(() => CreateLinear(y => y.softmax(1))),
         ["the factory returned null"] = CreateKind(() => null!),
         ["parameters that are not registered"] = CreateKind(() => CreateLinear(Linear(10, 10).call)),
         ["the loss of 8 samples has shape ()"] = CreateKind(() => CreateCnn(), (y, labels) => F.cross_entropy(y, labels)),
@@ -34,7 +35,6 @@ public sealed class ModuleFaultTests : IDisposable
         ["draws random numbers during evaluation"] = CreateKind(() => CreateLinear(y => F.dropout(y, 0.5))),
         ["mixes the samples of a batch"] = CreateKind(() => CreateLinear(y => y.cumsum(0))),
         ["different outputs when a pass is repeated"] = CreateKind(() => CreateLinear(y => y.Plus(++_calls))),
-        ["seems to return probabilities"] = CreateKind(() => CreateLinear(y => y.softmax(1))),
         ["Define the model with TorchModule.CreateKind"] = CreateFunction((x, p) => F.dropout(F.linear(x, p[0], p[1]), 0.5)),
     };
 

@@ -64,15 +64,15 @@ public sealed class TaskFaultTests : IDisposable
         Assert.Contains("sample 7 of words: 'data' is not finite", Reject(Catalogue.BuiltIn.AddDataset("words", data), "model.kind=linear"));
     }
 
-    [Fact]
-    public void ADatasetThatDoesNotRepeat_GetsAFinding()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void ADatasetWithRandomSamples_IsRejected(bool usesLibtorch)
     {
         var calls = 0f;
-        var data = new TestDataset(9, index => new() { ["data"] = tensor(++calls), ["label"] = tensor(index % 2) });
+        var data = new TestDataset(9, index => new() { ["data"] = usesLibtorch ? rand(1) : tensor(++calls), ["label"] = tensor(index % 2) });
 
-        var loaded = ExperimentSetup.LoadData(Parse(Catalogue.BuiltIn.AddDataset("words", data), "model.kind=linear"));
-
-        Assert.Contains("returns another sample each time", Assert.Single(loaded.Findings).Text);
+        Assert.Contains("returns different samples each time", Reject(Catalogue.BuiltIn.AddDataset("words", data), "model.kind=linear"));
     }
 
     [Fact]

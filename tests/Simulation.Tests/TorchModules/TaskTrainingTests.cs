@@ -107,23 +107,25 @@ public sealed class TaskTrainingTests : IDisposable
     }
 
     [Fact]
-    public void ARandomTransform_HasAFixedSeedForEachSample_AndIsReadOnce()
+    public void InAStoredRun_ARandomTransform_HasAFixedSeedForEachSample_AndIsReadOnce()
     {
         var reads = 0;
         var catalogue = Create();
 
-        var data = ExperimentSetup.LoadData(Parse(catalogue, "model.kind=linear"));
+        var data = Load(catalogue, seed: 0);
 
         var values = new float[40];
         data.Train.Gather([.. Enumerable.Range(0, 20)], values);
         data.Test!.Gather([.. Enumerable.Range(0, 20)], values.AsSpan(20));
         Assert.Equal(40, values.Distinct().Count());
         var before = reads;
-        ExperimentSetup.LoadData(Parse(catalogue, "model.kind=linear", "seed=9"));
+        Load(catalogue, seed: 9);
         Assert.Equal(before, reads);
         TorchGenerator.RunExclusively(() => rand(3));
-        Assert.Equal(data.Train.Sha256, ExperimentSetup.LoadData(Parse(Create(), "model.kind=linear", "seed=9")).Train.Sha256);
-        Assert.Empty(data.Findings);
+        Assert.Equal(data.Train.Sha256, Load(Create(), seed: 9).Train.Sha256);
+
+        FederatedData Load(Catalogue added, int seed) =>
+            ExperimentSetup.LoadData(Parse(added, "model.kind=linear", $"seed={seed}") with { Origin = RunOrigin.New.AsStored() });
 
         Catalogue Create() => Catalogue.BuiltIn.AddDataset("words", new TestDataset(20, Read), test: new TestDataset(20, Read));
 

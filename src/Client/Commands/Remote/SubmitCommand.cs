@@ -23,7 +23,7 @@ internal sealed class SubmitCommand(Terminal terminal, Catalogue catalogue)
         var (names, sets) = (parsed.GetValue(_files)!, parsed.GetValue(_sets)!);
         var files = await Task.Run(() => CheckedFile.LoadArms("submit", names, sets, catalogue), cancellation);
         using var server = _server.Connect(parsed);
-        await CheckedFile.CompareBuildsAsync(files, server, terminal, cancellation);
+        await CheckedFile.CompareBuildsAsync(files, server, cancellation);
         List<string> ids = [];
         foreach (var experiment in await CheckedFile.SubmitAsync(files, server, cancellation))
         {

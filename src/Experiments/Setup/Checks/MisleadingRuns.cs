@@ -50,6 +50,12 @@ internal static class MisleadingRuns
             return $"algorithm.theta: has no effect, because the momentum {Reset}; take more local steps";
         if (local.Optimizer?["kind"] is not (null or "sgd") && DerivedDefaults.LacksKeepState(setup.Requested!) && TakesOneStep(setup))
             return $"local.optimizer: its state {Reset}; add keep_state: true, or false if you intend the reset";
+        if (experiment.Task is { HasOptimizerState: true } && TakesOneStep(setup))
+        {
+            return $"{experiment.Model.Kind}.optimizer: its state {Reset}; take more local steps, or replace the method with "
+                + "local.optimizer and keep_state: true";
+        }
+
         return null;
     }
 
@@ -59,7 +65,8 @@ internal static class MisleadingRuns
         var (experiment, local) = (setup.Experiment, setup.Local);
         var entry = AlgorithmFacts.EntryOf(experiment);
         var usesSolver = AlgorithmFacts.IsPlugIn(entry) ? entry.TakesOptimizer : entry.MoreStepsOption is null;
-        if (!usesSolver || PlugInChecks.UsesInPython(experiment, "f.momentum") || setup.Architecture.HasOwnTraining)
+        var hasOwnLoop = setup.Architecture.HasOwnTraining && experiment.Task is not { HasOptimizerState: true };
+        if (!usesSolver || PlugInChecks.UsesInPython(experiment, "f.momentum") || hasOwnLoop)
             return false;
         if (local is { Steps: null, BatchSize: not null } && setup.ClientsWithData < setup.Clients)
             return false;

@@ -9,15 +9,12 @@ internal static class InputWarnings
     private const int MaxPerArm = 3;
 
     /// <summary>Returns one sentence for each finding.</summary>
-    /// <param name="folder">Full path of the study's directory.</param>
     /// <param name="opened">What the plug-in of the study's command has read, or null for another command.</param>
-    public static IReadOnlyList<string> Collect(string folder, IReadOnlyList<Arm> arms, OpenedFiles? opened = null)
+    public static IReadOnlyList<string> Collect(IReadOnlyList<Arm> arms, OpenedFiles? opened = null)
     {
         var mixed = arms.SelectMany(ListMixedInputs).Union(opened?.ListMixed() ?? []);
-        var byName = arms.SelectMany(arm => arm.Runs).GroupBy(run => run.Manifest.Name).ToArray();
         return
         [
-            .. byName.Select(runs => FirstRoundMarks.Describe(folder, runs.Key, [.. runs.Select(run => run.Inputs)])).OfType<string>(),
             .. mixed.Select(name =>
                 $"{name} changed while the study ran, so this table may mix its versions; run the study's command again to repair it."),
             .. arms.GroupBy(arm => arm.Name).SelectMany(same => ListRecorded(same.Key, same.SelectMany(arm => arm.Runs))),

@@ -23,9 +23,6 @@ internal sealed class SiteReader(SiteInputs inputs, string? label, Action<string
     /// <summary>Whether samples stay as they were parsed: one float64 feature per column, with NaN for gaps.</summary>
     public bool IsForStatistics { get; init; }
 
-    /// <summary>Whether a table had a header with none of the experiment's columns.</summary>
-    public bool HasOtherColumns { get; private set; }
-
     /// <summary>What is being checked. After an exception, it tells the server the cause without quoting data.</summary>
     public SiteCheck Checking { get; set; }
 
@@ -92,6 +89,9 @@ internal sealed class SiteReader(SiteInputs inputs, string? label, Action<string
             report($"note: {marked}");
         return KeepsDigits ? samples with { Exact = reader.ReadAsDouble("X").Data } : samples;
     }
+
+    /// <summary>Whether a header has the numbers that pandas writes above columns without names.</summary>
+    public static bool AreNumbered(IReadOnlyList<string> columns) => columns.Contains("0");
 
     private StoredSamples ReadTable(string path, SiteTable file, TableRules rules)
     {
@@ -160,13 +160,13 @@ internal sealed class SiteReader(SiteInputs inputs, string? label, Action<string
             return null;
         if (missing.Length == 0)
             return wanted;
-        if (missing.Length < wanted.Length || needsNames)
+        var areNamed = !AreNumbered(header) && !AreNumbered(wanted);
+        if (missing.Length < wanted.Length || needsNames || areNamed)
         {
             throw RejectColumns(
                 $"{path}: the model needs the columns {Names.List(missing, "columns")}, which this file lacks; add or rename them.");
         }
 
-        HasOtherColumns = true;
         report($"note: {path} has none of the columns {Names.List(wanted, "columns")}, so its features are read by position.");
         return null;
     }

@@ -79,7 +79,7 @@ public sealed class StoredModelTests : IDisposable
     {
         var init = From(Run(Table("age,dose")));
 
-        Notes("check that they were only renamed", Table("age,amount", init));
+        Refuses("the dataset lacks 'dose', and the model lacks 'amount'", Table("age,amount", init));
         Notes("with data.label: label, but this run has id", Table("age,dose,id", init, "data.label=id", "data.columns=[age, dose]"));
         Notes("differ from those of this run", Table("age,dose", init, "data.normalise={ mean: [0, 0], deviation: [1, 1] }"));
         Refuses("the dataset lacks 'age', and the model lacks 'id'", Table("dose,id", init));

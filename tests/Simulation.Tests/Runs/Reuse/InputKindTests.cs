@@ -68,7 +68,7 @@ public sealed class InputKindTests : IDisposable
 
         Assert.Equal(kind, Assert.Single(changed.Inputs.ListChanges(original.Inputs)).Kind);
         Assert.Equal(row.Name is null ? [] : [$"{row.Name} changed"], project.Plan("study").Forecast(CancellationToken.None).Reasons);
-        Assert.Equal(row.WarnsInTable, InputWarnings.Collect(_folder["study"], ReadArms()).Any(text => text.StartsWith(row.Name!)));
+        Assert.Equal(row.WarnsInTable, InputWarnings.Collect(ReadArms()).Any(text => text.StartsWith(row.Name!)));
         AssertRows(row.IsVersion, changed, original);
         AssertRows(row.SplitsSeeds, changed, runs[1]);
         var verified = Stored.Verify(folder.Path, catalogue: project.LoadPlugIn());

@@ -5,8 +5,6 @@ namespace Starling.Simulation.Tests.Runs.Studies.Execution;
 [Integration]
 public sealed class FirstRoundCheckTests : IDisposable
 {
-    private const string Warning = "mine (steps 1): round 1 no longer gives the stored result";
-
     private readonly TempFolder _folder = new();
     private readonly Clock _clock = new();
     private readonly EditedProject _project;
@@ -17,35 +15,28 @@ public sealed class FirstRoundCheckTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task AHiddenChange_IsReportedWithEveryTable_UntilACheckAgrees()
+    public async Task AHiddenChange_TrainsItsArmAgain_Once_AndDeletesNothing()
     {
         await RunAsync(_project);
         var edited = _project with { Hidden = 1 };
-        Assert.Empty((await RunAsync(edited)).After);
-        Assert.Equal(0, _repetitions);
 
-        var (before, after) = await RunAsync(edited with { Seeds = 2 });
-        Assert.StartsWith(Warning, Assert.Single(before.Warnings));
-        Assert.Equal(before.Warnings, after);
-        Assert.Equal(after, (await RunAsync(edited with { Seeds = 2 })).After);
-        Assert.Equal(1, _repetitions);
+        var (forecast, notes) = await RunAsync(edited);
 
-        // The marked run is not in the table of the edited code.
-        Assert.Empty((await RunAsync(edited with { Seeds = 2, Code = 1 })).After);
-        (before, after) = await RunAsync(_project with { Seeds = 3 });
-        Assert.Empty(after);
-        Assert.Contains("gives the stored result again", Assert.Single(before.Notes));
+        Assert.Equal("2 runs: 1 kept, 1 to train (round 1 gives another result)", forecast.ToString());
+        Assert.Empty(notes);
+        Assert.Equal(2, (await RunAsync(edited)).Forecast.CountRuns(RunAction.Keep));
+        Assert.Equal(3, new KnownRuns(_folder["study"]).Count);
     }
 
     [Fact]
-    public async Task AnExtendedRun_IsChecked_AndItsMarkCountsForTheLongerRun()
+    public async Task AnOutdatedRun_IsNotExtended()
     {
         var project = _project with { KeepsCheckpoints = true };
         await RunAsync(project);
 
-        var (_, after) = await RunAsync(project with { Hidden = 1, Rounds = 3 });
+        var (forecast, _) = await RunAsync(project with { Hidden = 1, Rounds = 3 });
 
-        Assert.StartsWith(Warning, Assert.Single(after));
+        Assert.Equal((1, 1), (forecast.CountRuns(RunAction.Extend), forecast.CountRuns(RunAction.Train)));
     }
 
     [Theory]
@@ -63,9 +54,9 @@ public sealed class FirstRoundCheckTests : IDisposable
             (manifest with { Inputs = cause == "earlier version" ? null : inputs }).Write(path);
         }
 
-        var (_, after) = await RunAsync(_project with { Hidden = 1, Seeds = 2 });
+        var (_, notes) = await RunAsync(_project with { Hidden = 1, Seeds = 2 });
 
-        Assert.Empty(after);
+        Assert.Empty(notes);
         Assert.Equal(0, _repetitions);
         Assert.Equal(4, new KnownRuns(_folder["study"]).Count);
     }
@@ -93,19 +84,17 @@ public sealed class FirstRoundCheckTests : IDisposable
     {
         await RunAsync(_project);
 
-        var (before, after) = await RunAsync(_project with { Seeds = 2, LoadingAgain = () => throw new InputException("no database.") });
+        var (_, notes) = await RunAsync(_project with { Seeds = 2, LoadingAgain = () => throw new InputException("no database.") });
 
-        Assert.EndsWith("could not be repeated, so a changed input may go unnoticed: no database.", Assert.Single(before.Notes));
-        Assert.Empty(after);
+        Assert.EndsWith("could not be repeated, so a changed input may go unnoticed: no database.", Assert.Single(notes));
     }
 
-    private async Task<(StoredRunFindings Before, IReadOnlyList<string> After)> RunAsync(EditedProject project)
+    private async Task<(StudyForecast Forecast, IReadOnlyList<string> Notes)> RunAsync(EditedProject project)
     {
         var study = project.Plan("study");
-        study.Forecast(CancellationToken.None);
-        var findings = study.CheckStoredRuns(_clock, CancellationToken.None);
+        var found = study.CheckStoredRuns(_clock, CancellationToken.None);
         await study.RunAsync(_ => { }, CancellationToken.None);
-        return (findings, study.TableWarnings);
+        return found;
     }
 
     private sealed class Clock : TimeProvider
