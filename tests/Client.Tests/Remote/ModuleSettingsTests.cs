@@ -53,18 +53,19 @@ public sealed class ModuleSettingsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task ACommandWarns_TheRunHasAFinding_AndAStudyTrainsAgainAfterARestart()
+    public async Task ACommandFails_AnAllowedRunHasAFinding_AndAStudyTrainsAgainAfterARestart()
     {
         var (file, now) = (WriteFile(isTask: false), _settings["dropout"](true));
         string[] study = ["run", file, "--seeds", "2", "--measure", "test_loss", "--out", _served.In("study"), "--server", _served.Url];
 
         var allowed = await Runner.Load(file, catalogue: now).RunAsync(Server, allowOtherCode: true);
-        var (output, error) = await RunAsync(now, study);
+        using var error = new CapturedText();
+        var code = await CommandLine.RunAsync(study, new Terminal(TextWriter.Null, error, IsInteractive: false), now);
 
         Assert.Equal(Severities.Misleading, Assert.Single(allowed.Manifest.ListFindings(), one => one.Topic == Topics.OtherBuild).Severity);
-        Assert.StartsWith("warning: The server's net computes other results", Assert.Single(error.Trim().Split('\n')));
-        Assert.Contains("The server's module computes other results", output);
-        Assert.Contains("2 kept", (await RunAsync(now, study)).Out);
+        Assert.NotEqual(ExitCode.Done, code);
+        Assert.StartsWith("error: The server's net computes other results", error.ToString());
+        await now.StudyAsync([file], seeds: 2, measure: "test_loss", folder: _served.In("study"), server: Server, allowOtherCode: true);
 
         await _served.RestartAsync(now);
         Assert.Equal((await RunStudyAsync(now, file, "local")).Result, (await RunStudyAsync(now, file, "study", Server)).Result);
@@ -123,15 +124,6 @@ public sealed class ModuleSettingsTests : IAsyncLifetime
 
     private static Catalogue AddNet(Func<nn.Module<Tensor, Tensor>> createLayer) =>
         Catalogue.BuiltIn.AddModel("net", task => nn.Sequential(nn.Flatten(), nn.Linear(64, 8), createLayer(), nn.Linear(8, task.Outputs)));
-
-    private static async Task<(string Out, string Error)> RunAsync(Catalogue catalogue, string[] args)
-    {
-        using var output = new CapturedText();
-        using var error = new CapturedText();
-        var code = await CommandLine.RunAsync(args, new Terminal(output, error, IsInteractive: false), catalogue);
-        Assert.True(code == ExitCode.Done, error.ToString());
-        return (output.ToString(), error.ToString());
-    }
 
     private string WriteFile(bool isTask)
     {

@@ -9,7 +9,7 @@ namespace Starling.Client.Tests.Remote;
 [Slow]
 public sealed class OtherBuildTests : IAsyncLifetime
 {
-    private const string Warning = "warning: The code of project.dll on the server differs";
+    private const string Error = "error: The code of project.dll on the server differs";
     private const string Text =
         """
         rounds: 2
@@ -33,40 +33,37 @@ public sealed class OtherBuildTests : IAsyncLifetime
     public Task DisposeAsync() => _served.DisposeAsync();
 
     [Fact]
-    public async Task CommandsWarn_AndCallsThrow_UnlessTheBuildIsTheSameOrUnused()
+    public async Task CommandsAndCallsFail_UnlessTheBuildIsTheSameOrUnused()
     {
-        var (directory, error) = await RunAsync(_edited, "run", File, "-q");
-
-        Assert.StartsWith(Warning, error);
-        var finding = Assert.Single(new Run(directory.Trim()).Manifest.ListFindings(), one => one.Topic == Topics.OtherBuild);
-        Assert.Equal(Severities.Misleading, finding.Severity);
-        Assert.StartsWith(Warning, (await RunAsync(_edited, "submit", File)).Error);
+        Assert.StartsWith(Error, await FailAsync("run", File, "-q"));
+        Assert.StartsWith(Error, await FailAsync("submit", File));
+        Assert.StartsWith(Error, await FailAsync("run", File, "--seeds", "2", "--out", _served.In("study")));
         Assert.Empty((await RunAsync(_edited, "run", File, "-q", "--set", "model.kind=linear")).Error);
         Assert.Empty((await RunAsync(_before, "submit", File)).Error);
         Assert.DoesNotContain((await Runner.Load(File, catalogue: _before).RunAsync(Server)).Observations, text => text.Contains("project.dll"));
 
         var experiment = Runner.Load(File, catalogue: _edited);
         Assert.Contains("allowOtherCode", (await Assert.ThrowsAsync<StarlingException>(() => experiment.RunAsync(Server))).Message);
-        Assert.Contains(finding.Text, (await experiment.RunAsync(Server, allowOtherCode: true)).Observations);
+        var allowed = await experiment.RunAsync(Server, allowOtherCode: true);
+        Assert.Equal(Severities.Misleading, Assert.Single(allowed.Manifest.ListFindings(), one => one.Topic == Topics.OtherBuild).Severity);
         await Assert.ThrowsAsync<StarlingException>(() => _edited.StudyAsync([File], seeds: 1, folder: _served.In("study"), server: Server));
         Assert.False(Directory.Exists(_served.In("study")));
     }
 
     [Fact]
-    public async Task AStudy_WarnsOnce_AndTrainsAgainAfterARestart()
+    public async Task AnAllowedStudy_WarnsOnce_AndTrainsAgainAfterARestart()
     {
         string[] study = ["run", File, "--seeds", "2", "--out", _served.In("study")];
         await _edited.StudyAsync([File], seeds: 2, folder: _served.In("local"));
+        List<string> reported = [];
 
-        var (output, error) = await RunAsync(_edited, study);
+        await _edited.StudyAsync([File], seeds: 2, folder: _served.In("study"), server: Server, allowOtherCode: true, report: reported.Add);
 
-        Assert.StartsWith(Warning, Assert.Single(error.Split('\n', StringSplitOptions.RemoveEmptyEntries)));
-        Assert.Contains("The code of project.dll", output);
+        Assert.Single(reported, line => line.StartsWith("warning: The code of project.dll on the server differs", StringComparison.Ordinal));
         Assert.NotEqual(ReadTable("local"), ReadTable("study"));
-        Assert.Contains("2 kept", (await RunAsync(_edited, study)).Out);
 
         await _served.RestartAsync(_edited);
-        (output, error) = await RunAsync(_edited, study);
+        var (output, error) = await RunAsync(_edited, study);
 
         Assert.Contains("2 to train (the build of project.dll", output);
         Assert.Equal((ReadTable("local"), ""), (ReadTable("study"), error));
@@ -126,6 +123,14 @@ public sealed class OtherBuildTests : IAsyncLifetime
             WrappedCode = [type.CreateType().GetMethod("Run")!.CreateDelegate<Action>()],
         };
         return Catalogue.BuiltIn with { Models = [.. Catalogue.BuiltIn.Models, model] };
+    }
+
+    private async Task<string> FailAsync(params string[] args)
+    {
+        using var error = new CapturedText();
+        var code = await CommandLine.RunAsync([.. args, "--server", _served.Url], new Terminal(TextWriter.Null, error, IsInteractive: false), _edited);
+        Assert.NotEqual(ExitCode.Done, code);
+        return error.ToString();
     }
 
     private async Task<(string Out, string Error)> RunAsync(Catalogue catalogue, params string[] args)
