@@ -38,6 +38,9 @@ internal static class CommandBenchmark
         new("dfedsam", "DFedSAM, LeNet-5, CIFAR-10", "cifar10", []),
         new("onebit", "1-bit Adam, MLP with a million parameters, MNIST", "mnist", []),
         new("econtrol", "EControl with top-k, MLP with a million parameters, MNIST", "mnist", []),
+        new("dpsgd", "FedAvg with DP-SGD, MLP with 200,000 parameters, MNIST", "mnist", []),
+        new("asynchronous", "1,000 asynchronous updates, MLP with 200,000 parameters, MNIST", "mnist", []),
+        new("tensors", "A task with a TensorDataset and its own loss, MLP, MNIST", "mnist", []),
         new("task", "A torchvision task, LeNet-5, CIFAR-10", "cifar10", []),
         new("sweep", "20 runs of a Python algorithm, digits", "digits", ["--seeds", "5", "--vary", "data.partition.alpha=0.1,0.3,1,10"])
         {

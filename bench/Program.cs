@@ -69,7 +69,7 @@ var runs = new Option<int?>("--runs")
 var printOnly = new Option<bool>("--print-only") { Description = "Print the results, and update no page." };
 var command = new RootCommand(
     "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md or bench/README.md.\n"
-    + "bench/run commands times eight whole commands against plain PyTorch scripts.\n"
+    + "bench/run commands times eleven whole commands against plain PyTorch scripts.\n"
     + "bench/run cluster times the six core commands on one silo and on two, and cluster-nodes does so for 1,000 nodes.\n"
     + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules, printOnly };
 command.SetAction(async (parsed, cancellation) =>

@@ -4,7 +4,7 @@ import torch
 from torch import Tensor
 from torch.nn.utils import parameters_to_vector
 
-from mlp import create_trainer, load_samples
+from mlp import create_trainer, draw_loss_samples, load_samples
 from training import draw_samples, partition_rows
 
 ROUNDS = 70
@@ -35,6 +35,7 @@ def compress_gradient(gradient: Tensor, error: Tensor, estimate: Tensor) -> tupl
 torch.manual_seed(0)
 train = load_samples(train=True)
 test = load_samples(train=False)
+loss_samples = draw_loss_samples(train)
 partition = partition_rows(train[1], CLIENTS, alpha=0.5)
 trainer, weights = create_trainer(1024, 200)
 errors = torch.zeros(CLIENTS, len(weights))
@@ -52,5 +53,5 @@ for round_number in range(1, ROUNDS + 1):
             estimate_sum.index_add_(0, indices, values)
     weights.sub_(estimate_sum, alpha=LEARNING_RATE / CLIENTS)
     if round_number % EVALUATE_EVERY == 0:
-        trainer.record_metrics(round_number, train, test)
+        trainer.record_metrics(round_number, train if round_number == ROUNDS else loss_samples, test)
 trainer.save_results("econtrol")

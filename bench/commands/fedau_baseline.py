@@ -1,7 +1,7 @@
 """fedau.yaml in plain PyTorch."""
 import torch
 
-from mlp import create_trainer, load_samples
+from mlp import create_trainer, draw_loss_samples, load_samples
 from training import draw_samples, partition_rows, split_batches
 
 ROUNDS = 12
@@ -13,6 +13,7 @@ LEARNING_RATE = 0.1
 torch.manual_seed(0)
 train = load_samples(train=True)
 test = load_samples(train=False)
+loss_samples = draw_loss_samples(train)
 partition = partition_rows(train[1], CLIENTS, alpha=0.5)
 trainer, weights = create_trainer(200, 200)
 counts = [0] * CLIENTS
@@ -30,5 +31,5 @@ for round_number in range(1, ROUNDS + 1):
         counts[client] += 1
         last_rounds[client] = round_number
     torch.add(start, total, alpha=1 / CLIENTS, out=weights)
-    trainer.record_metrics(round_number, train, test)
+    trainer.record_metrics(round_number, train if round_number == ROUNDS else loss_samples, test)
 trainer.save_results("fedau")

@@ -3,7 +3,7 @@ import torch
 from torch import Tensor
 from torch.nn.utils import parameters_to_vector
 
-from mlp import create_trainer, load_samples
+from mlp import create_trainer, draw_loss_samples, load_samples
 from training import draw_samples, partition_rows
 
 ROUNDS = 70
@@ -28,6 +28,7 @@ def compress_vector(vector: Tensor) -> Tensor:
 torch.manual_seed(0)
 train = load_samples(train=True)
 test = load_samples(train=False)
+loss_samples = draw_loss_samples(train)
 partition = partition_rows(train[1], CLIENTS, alpha=0.5)
 trainer, weights = create_trainer(1024, 200)
 momentum, second_moment, server_error, *errors = torch.zeros(3 + CLIENTS, len(weights))
@@ -48,5 +49,5 @@ for round_number in range(1, ROUNDS + 1):
         momentum = compress_vector(server_error)
     weights.addcdiv_(momentum, denominator, value=-LEARNING_RATE)
     if round_number % EVALUATE_EVERY == 0:
-        trainer.record_metrics(round_number, train, test)
+        trainer.record_metrics(round_number, train if round_number == ROUNDS else loss_samples, test)
 trainer.save_results("onebit")
