@@ -3,6 +3,9 @@ namespace Starling.Algorithms.Topology;
 /// <summary>Nodes that meet in pairs, others in every round.</summary>
 internal static class Pairs
 {
+    // Above this, the N − 1 matchings of the circle would take more memory than the run, so each is built when it is needed.
+    private const int MaxStoredCircle = 512;
+
     /// <summary>Each node exchanges with one other.</summary>
     public static Kind<MixingSchedule, Nodes> Kind { get; } = new(
         "pairs",
@@ -16,13 +19,16 @@ internal static class Pairs
             var n = nodes.Count;
             if (n % 2 != 0)
                 throw new InputException($"topology.kind: pairs needs an even number of nodes, not {n}.");
-            return o.Text("order") == "circle"
-                ? new((round, _) => (round - 1) % (n - 1), r => Matched(n, Circle(n, r)))
-                {
-                    Period = [.. Enumerable.Range(0, n - 1).Select(r => Matched(n, Circle(n, r)))],
-                }
-                : MixingSchedule.Resampled(
-                    interval: 1, round => Matched(n, Random(n, nodes.Key.AtRound(round))), nodes.Mixings, MixingSchedule.SampledSteps);
+            var isCircle = o.Text("order") == "circle";
+            if (isCircle && n <= MaxStoredCircle)
+            {
+                MixingMatrix[] period = [.. Enumerable.Range(1, n - 1).Select(Match)];
+                return new((round, _) => (round - 1) % (n - 1), index => period[index]) { Period = period };
+            }
+
+            return MixingSchedule.Resampled(interval: 1, Match, nodes.Mixings, MixingSchedule.SampledSteps);
+
+            MixingMatrix Match(int round) => Matched(n, isCircle ? Circle(n, (round - 1) % (n - 1)) : Random(n, nodes.Key.AtRound(round)));
         })
     { Traits = [Trait.Pairs.Provided, Trait.FixedGraph.RuledOut("changes it").WithRemedy("use a fixed kind, such as exponential")] };
 

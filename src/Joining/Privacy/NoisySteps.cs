@@ -21,7 +21,7 @@ internal sealed record NoisySteps(int Count, int BatchSize, int Samples, double 
         if (local.Privacy is not { } privacy)
             throw new PrivacyRefusal("local.privacy", "it is missing; have it set to dp_sgd with clip and noise_multiplier");
         var batchSize = Math.Min(local.BatchSize ?? samples, samples);
-        var count = local.Steps ?? (local.Epochs * ((samples + (long)batchSize - 1) / batchSize));
+        var count = local.CountSteps(samples);
         if (count is not (>= 1 and <= MaxSteps))
             throw new PrivacyRefusal("local.steps", $"have a round limited to {MaxSteps} steps");
         return new((int)count, batchSize, samples, ReadNumber(privacy, "clip"), ReadNumber(privacy, "noise_multiplier"));

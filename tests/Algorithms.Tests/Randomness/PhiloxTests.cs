@@ -32,12 +32,12 @@ public sealed class PhiloxTests
     public void Blocks_AreTheBlocksAtConsecutiveCounters(uint counter)
     {
         var (c1, c2, c3, k0, k1) = (0xdeadbeefu, 0xffffffffu, 7u, 0x89abcdefu, 0xfedcba98u);
-        var blocks = new uint[4 * Philox.Lanes];
+        var blocks = new uint[64];
 
-        Philox.Blocks(counter, c1, c2, c3, k0, k1, blocks);
+        PhiloxWords.Fill(System.Runtime.Intrinsics.Vector128.Create(counter, c1, c2, c3), k0, k1, blocks.Length, blocks);
 
         Assert.Equal(
-            Enumerable.Range(0, Philox.Lanes).SelectMany(i => Words(Philox.Block(counter + (uint)i, c1, c2, c3, k0, k1))), blocks);
+            Enumerable.Range(0, 16).SelectMany(i => Words(Philox.Block(counter + (uint)i, c1, c2, c3, k0, k1))), blocks);
     }
 
     private static uint[] Words((uint X0, uint X1, uint X2, uint X3) block) => [block.X0, block.X1, block.X2, block.X3];

@@ -49,7 +49,7 @@ internal sealed class DropoutOperator(double probability, bool dropsChannels) : 
 internal sealed class DropoutMaskLayer(Value output, int node, double probability) : GraphLayer(output)
 {
     private const int WordsPerBlock = 4;
-    private const int WordsPerDraw = WordsPerBlock * Philox.Lanes;
+    private const int WordsPerDraw = 64;
 
     /// <summary>Element i is dropped if word i mod 4 of Philox's block at the counter (i / 4, node, 0, 0) is less than ⌊p·2³²⌋.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -67,7 +67,8 @@ internal sealed class DropoutMaskLayer(Value output, int node, double probabilit
         var factors = MemoryMarshal.Cast<uint, float>(words);
         for (var start = 0; start < mask.Length; start += WordsPerDraw)
         {
-            Philox.Blocks((uint)(start / WordsPerBlock), (uint)node, 0, 0, (uint)key, (uint)(key >> 32), words);
+            var counter = Vector128.Create((uint)(start / WordsPerBlock), (uint)node, 0, 0);
+            PhiloxWords.Fill(counter, (uint)key, (uint)(key >> 32), WordsPerDraw, words);
             for (var i = 0; i < WordsPerDraw; i += Vector128<uint>.Count)
             {
                 var isKept = Vector128.GreaterThanOrEqual(Vector128.LoadUnsafe(in words[i]), threshold);
