@@ -50,7 +50,7 @@ internal sealed record CoreTemplate(string Name, string ClassName, string Option
     private string FormatExperiment(string algorithm, string[] sections) =>
         $$"""
         seed: 1
-        data: { source: digits, loss_samples: 4096, clients: 10, partition: { kind: dirichlet, alpha: 0.3 } }
+        data: { source: digits, clients: 10, partition: { kind: dirichlet, alpha: 0.3 } }
         model: { kind: mlp, hidden: [64] }
         algorithm: { name: {{algorithm}}, {{Options}} }
         {{string.Join('\n', sections)}}

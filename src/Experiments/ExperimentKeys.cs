@@ -26,6 +26,8 @@ internal static class ExperimentKeys
             ["data", "normalise", var name] =>
                 experiment.With("data.normalise", (experiment.Data.Normalise ?? Normalisation.Computed).With(name, value)),
             ["data", var name] => experiment with { Data = experiment.Data with { Options = experiment.Data.Options.With(name, value) } },
+            ["evaluation", "every"] => experiment with { Evaluation = experiment.Evaluation with { Every = (int)value! } },
+            ["evaluation", "node_samples"] => experiment with { Evaluation = experiment.Evaluation with { NodeSamples = (int?)value } },
             ["evaluation", "objective"] => experiment with { Evaluation = experiment.Evaluation with { Objective = (string)value! } },
             ["evaluation", "personalised"] => experiment with { Evaluation = experiment.Evaluation with { Personalised = (bool)value! } },
             ["evaluation", "client_test_fraction"] => experiment with

@@ -46,6 +46,13 @@ internal sealed class RoundLoop
         }
     }
 
+    /// <inheritdoc cref="RoundEvaluation.RestoreEstimates" path="/summary"/>
+    public RoundRecord RestoreEstimates(RoundRecord record)
+    {
+        using var core = _ownCores?.Enter();
+        return _evaluation.RestoreEstimates(record, Rounds.Models);
+    }
+
     /// <summary>Trains round 1, without evaluating or recording it.</summary>
     public RoundOutcome TrainFirstRound(CancellationToken cancellation)
     {

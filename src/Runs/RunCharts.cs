@@ -7,24 +7,25 @@ internal static class RunCharts
     /// <param name="records">The rounds.</param>
     /// <param name="isDecentralised">Whether there is no server.</param>
     /// <param name="requested">Columns that the experiment asked for.</param>
+    /// <param name="estimated">Columns that are exact only in the last round.</param>
     public static IReadOnlyList<Chart> Create(
-        IReadOnlyList<RoundRecord> records, bool isDecentralised, IReadOnlyList<RoundColumn> requested, bool isRealTime)
+        IReadOnlyList<RoundRecord> records, bool isDecentralised, IReadOnlyList<RoundColumn> requested, bool isRealTime, string[] estimated)
     {
         var (work, evaluation) = (Running(records, r => r.WallSeconds), Running(records, r => r.EvaluationSeconds));
         Chart[] charts =
         [
             new(records.Any(r => r.TestLoss is not null) ? "Loss" : "Training loss", Quantity.Rounds, Quantity.Loss, Known(
-                Curve("training", records, r => r.TrainLoss),
+                Curve(Mark("training", Measure.TrainLoss.Column), records, r => r.TrainLoss),
                 Curve("test", records, r => r.TestLoss),
-                Curve("test, mean over nodes", records, r => ReadOfNodes(r, NodeColumns.MeanLoss)))),
+                Curve(Mark("test, mean over nodes", NodeColumns.MeanLoss), records, r => ReadOfNodes(r, NodeColumns.MeanLoss)))),
             new("Test accuracy", Quantity.Rounds, Quantity.Accuracy, Known(
                 Curve("model", records, r => r.TestAccuracy),
-                Curve("mean over nodes", records, r => r.MeanNodeAccuracy),
+                Curve(Mark("mean over nodes", Measure.NodeAccuracy.Column), records, r => r.MeanNodeAccuracy),
                 Curve("lowest node", records, r => ReadOfNodes(r, NodeColumns.MinAccuracy)) with { Dashed = true },
                 Curve("highest node", records, r => ReadOfNodes(r, NodeColumns.MaxAccuracy)) with { Dashed = true })),
             .. requested.Append(TrainingColumns.Epsilon).Select(column => new Chart(
                 TitleOf(column.Name), Quantity.Rounds, ChooseQuantity(column),
-                [Curve(column.Name, records, r => (double?)column.Of(r))])),
+                [Curve(Mark(column.Name, column.Name), records, r => (double?)column.Of(r))])),
             new("Elements clipped in secure aggregation", Quantity.Rounds, new("", Unit.Share), [
                 Curve("clipped", records, ExtraOf(NetworkColumns.Cut)),
             ]),
@@ -42,6 +43,8 @@ internal static class RunCharts
             new("Cumulative wall time", Quantity.Rounds, new("", Unit.Seconds), [Curve("rounds", work), Curve("evaluation", evaluation)]),
         ];
         return [.. charts.Where(chart => !chart.IsEmpty)];
+
+        string Mark(string name, string column) => estimated.Contains(column) ? $"{name} (estimated)" : name;
     }
 
     /// <summary>How many clients have which accuracy on their own test samples at the end, where that was measured.</summary>

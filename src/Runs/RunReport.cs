@@ -40,7 +40,10 @@ internal sealed class RunReport(
         if (records.Any(record => RequestedMetrics.Balanced.Of(record) is not null))
             requested = [.. requested.UnionBy([RequestedMetrics.Balanced], column => column.Name)];
         Chart[] charts =
-            [.. RunCharts.Create(records, views.IsDecentralised, requested, views.IsRealTime), .. RunCharts.OfClients(views.Accuracies)];
+        [
+            .. RunCharts.Create(records, views.IsDecentralised, requested, views.IsRealTime, Estimates.ListColumns(text)),
+            .. RunCharts.OfClients(views.Accuracies),
+        ];
         ChartFigure.WriteSvg(folder.In("curves.svg"), charts);
         var curves = RunCurves.From(records, views.IsDecentralised);
         var run = ListedRun.From("run", Path.GetFileName(folder.Path), manifest.Status, text, curves);

@@ -75,9 +75,7 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
         var clock = Stopwatch.StartNew();
         var setup = file.Naming(() => LoadSetup(file.Experiment));
         var loading = clock.Elapsed;
-        if (setup.Mixing is { } mixing)
-            TopologyReport.Of(mixing, cancellation);
-        var plan = RunPlan.Of(setup);
+        var plan = RunPlan.Of(setup, cancellation);
         var rows = PlanRows.Create(setup, plan);
         var json = parsed.GetValue(_json) ? JsonLines.Serialize(Json(setup, plan)) : null;
         if (isTimed)

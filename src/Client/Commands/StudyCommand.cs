@@ -82,8 +82,6 @@ internal sealed class StudyCommand(Terminal terminal, Catalogue catalogue)
 
         foreach (var note in loader.Notes.Concat(validator.Notes).Concat(checkNotes))
             terminal.Error.WriteLine($"note: {note}");
-        if (forecast.CountRuns(RunAction.Keep) < forecast.Runs && validator.EvaluationNote is { } evaluation)
-            terminal.Error.WriteLine($"note: {evaluation}");
         foreach (var warning in study.Warnings)
             Warn(warning);
         if (request.Launcher is { } launcher && IsJson)

@@ -85,6 +85,10 @@ internal sealed record PlanView(
     [JsonIgnore]
     public bool HasPersonalPart { get; init; }
 
+    /// <summary>The columns of metrics.csv that are exact only in the last round.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> EstimatedColumns { get; init; } = [];
+
     /// <summary>The test accuracy of a constant prediction, or null if it is unknown.</summary>
     [JsonIgnore]
     public double? ChanceAccuracy { get; init; }

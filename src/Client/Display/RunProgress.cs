@@ -68,7 +68,7 @@ internal sealed class RunProgress(PlanView plan)
     /// <summary>Returns the latest metrics and the traffic so far, such as "accuracy 95.5 %".</summary>
     public IEnumerable<string> DescribeMetrics() =>
     [
-        .. ClientAccuracies.Select(one => $"{one.Measure.Title} {NumberFormat.Percent(one.Value)}"),
+        .. ClientAccuracies.Select(one => $"{one.Measure.Title} {MarkEstimate(one.Measure)}{NumberFormat.Percent(one.Value)}"),
         .. OmitsGlobalModel ? [] : DescribeGlobalModel(),
         NumberFormat.Bytes((long)Cost.SumBytes(plan.IsDecentralised)),
     ];
@@ -101,8 +101,10 @@ internal sealed class RunProgress(PlanView plan)
         $"accuracy {NumberFormat.Percent(Accuracy)}",
         .. RequestedMetrics.Take(1).Select(metric => $"{metric.Title} {metric.Value}"),
         .. TaskMetrics.Take(1).Select(metric => $"{metric.Name} {NumberFormat.Number(metric.Value)}"),
-        $"loss {NumberFormat.Number(TrainLoss ?? TestLoss)}",
+        $"loss {(TrainLoss is null ? "" : MarkEstimate(Measure.TrainLoss))}{NumberFormat.Number(TrainLoss ?? TestLoss)}",
     ];
+
+    private string MarkEstimate(Measure measure) => Round < plan.Rounds && plan.EstimatedColumns.Contains(measure.Column) ? "≈ " : "";
 
     // No other extra column has this prefix.
     private static (string Name, double Value)[] ReadTaskMetrics(RoundRecord round)

@@ -50,6 +50,7 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
         {
             IsDecentralised = experiment.IsDecentralised,
             HasPersonalPart = setup.HasPersonalPart,
+            EstimatedColumns = Estimates.ListColumns(setup.File.Text),
             Findings = setup.ListStoredFindings(),
             ChanceAccuracy = ChanceLevel.FindAccuracy(setup),
             Remedy = ChanceLevel.FindRemedy(setup),
@@ -58,8 +59,6 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
         foreach (var row in roundsDone > 0 ? MetricsCsv.Read(new RunFolder(directory).Metrics).Take(roundsDone) : [])
             _progress.Add(row);
         display.Started(plan);
-        if (roundsDone == 0 && EvaluationCost.Find(setup)?.Describe() is { } note)
-            terminal.Error.WriteLine($"note: {note}");
     }
 
     public void Observed(IReadOnlyList<string> observations) => display.Observed(observations);

@@ -16,7 +16,6 @@ rounds: 30
 # parquet, images, libsvm or leaf.
 data:
   source: digits
-  loss_samples: 4096          # estimates train_loss quickly on a large dataset
   clients: 20
   partition:
     kind: dirichlet           # non-IID
@@ -68,7 +67,3 @@ participation:
 # algorithm: { name: dfedavg }
 # participation: { kind: full }
 # topology: { kind: ring }
-
-# With many nodes and a large test set, estimate mean_node_accuracy from 500
-# test samples per node.
-# evaluation: { node_samples: 500 }

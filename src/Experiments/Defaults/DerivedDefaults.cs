@@ -46,6 +46,8 @@ internal static class DerivedDefaults
             experiment = experiment.With(ScaleDefaults.Features, false);
         if (!file.Has(PersonalDefaults.Key) && PersonalDefaults.Applies(experiment))
             experiment = experiment.With(PersonalDefaults.Key, true);
+        if (!file.Has(EvaluationDefaults.Every) && EvaluationDefaults.MaySkipRounds(experiment))
+            experiment = experiment with { Evaluation = experiment.Evaluation with { HasDefaultEvery = true } };
         if (!file.Has(Objective))
             experiment = experiment.With(Objective, TrainedObjective.Find(experiment) ?? GlobalObjectives.Uniform);
         if (experiment.Local.Optimizer is not null && !file.Has(KeepState))

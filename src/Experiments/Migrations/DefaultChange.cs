@@ -61,6 +61,9 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
             Value = _ => false, IsOmitted = true, AppliesIfSet = true,
         },
         new(Objective, GlobalObjectives.Uniform, Derived, one => one.Evaluation.Objective != GlobalObjectives.Uniform),
+        new(EvaluationDefaults.Every, "1", Derived, one => one.Evaluation.HasDefaultEvery) { Value = _ => 1, IsSilent = true },
+        CreateExact(EvaluationDefaults.LossSamples, EvaluationDefaults.LossMark, EvaluationDefaults.MayEstimateLoss),
+        CreateExact(EvaluationDefaults.NodeSamples, EvaluationDefaults.NodesMark, EvaluationDefaults.MayEstimateNodes),
     ];
 
     /// <summary>Computes the earlier default of an experiment. Null if it is the word <see cref="EarlierValue"/>.</summary>
@@ -68,6 +71,9 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
 
     /// <summary>Whether resolved files lacked the key. They then stay without it, so that they keep their hashes.</summary>
     public bool IsOmitted { get; private init; }
+
+    /// <summary>Whether it changes neither training nor a final result, so that no note mentions it.</summary>
+    public bool IsSilent { get; private init; }
 
     /// <summary>Whether they also lacked it if the user had written the earlier value.</summary>
     public bool AppliesIfSet { get; private init; }
@@ -103,6 +109,14 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
             : (Severities.Advice, "A new run needs this key to match it.");
         return new(severity, Topics.EarlierDefault, $"{kept}. {advice}");
     }
+
+    private static DefaultChange CreateExact(string key, string mark, Func<Experiment, bool> matters) => new(key, "all", Derived, matters)
+    {
+        Value = _ => EvaluationDefaults.All,
+        IsOmitted = true,
+        IsSilent = true,
+        CurrentMark = mark,
+    };
 
     private static Experiment Restore(Experiment experiment, DefaultChange change) =>
         experiment.With(change.Key, change.Value?.Invoke(experiment) ?? change.EarlierValue);

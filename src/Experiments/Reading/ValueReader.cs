@@ -15,6 +15,7 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
     /// <summary>The value, or null after a fault or for the key's null word.</summary>
     public object? Read(Option key, Node node, string path) => (key.Kind, node) switch
     {
+        (OptionKind.Integer, ScalarNode word) when word.Text == key.Keyword => (long)int.MaxValue,
         (_, ScalarNode word) when word.Text == key.Keyword => word.Text,
         (OptionKind.Mapping, ScalarNode word) when key.Words.Contains(word.Text) => word.Text,
         (OptionKind.Mapping, MapNode map) => ReadEntries(key.Entry ?? new(key.Name, OptionKind.Text, ""), map, path),

@@ -125,6 +125,11 @@ internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool
         new(NodeStop,
             "evaluation.stop_at_accuracy: the run stops at the accuracy of the averaged model, which no node holds",
             setup => setup is { IsGossip: true, Experiment.Evaluation.StopAtAccuracy: not null }) { KeptAs = EarlierReading.AveragedStop },
+        new(EvaluationDefaults.LossMark, "", EvaluationEstimates.ChoosesLossEstimate) { Misleads = _ => false },
+        new(EvaluationDefaults.NodesMark, "", EvaluationEstimates.ChoosesNodeEstimate) { Misleads = _ => false },
+        new("largest-batch",
+            "local.batch_size: with a value close to 2147483647, the number of batches overflows, so clients take no step",
+            setup => setup.Local is { Steps: null, BatchSize: { } size } && (long)size + setup.LargestClient - 1 > int.MaxValue),
     ];
 
     /// <summary>The reading by which a resumed run keeps the fault. With none, it continues by today's rule.</summary>

@@ -6,7 +6,7 @@ namespace Starling.Experiments.Setup;
 /// </summary>
 internal sealed class NodeSampling(RunSetup setup, int samples)
 {
-    public const string Key = "evaluation.node_samples";
+    public const string Key = EvaluationDefaults.NodeSamples;
 
     /// <summary>The number of test samples for each node.</summary>
     public int Samples => samples;

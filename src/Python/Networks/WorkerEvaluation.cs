@@ -11,7 +11,7 @@ internal sealed class WorkerEvaluation(PythonProgram program, PythonModel model,
     /// <summary>Stores the results of a plain module for these rows of the data, from the position <paramref name="start"/> on.</summary>
     public void EvaluateModule(Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
     {
-        var (z, losses) = program.With(model, ComputeOutputs);
+        var (z, losses) = program.With(model, process => ComputeOutputs(process, into.NeedsOnlyMeanLoss));
         if (model.IsText)
             TokenLoss.Evaluate(RowKernels.Here, z, samples, into, start);
         else
@@ -47,10 +47,10 @@ internal sealed class WorkerEvaluation(PythonProgram program, PythonModel model,
         }
     }
 
-    private (float[] Outputs, float[] Losses) ComputeOutputs(PythonProcess process)
+    private (float[] Outputs, float[] Losses) ComputeOutputs(PythonProcess process, bool needsOnlyMean)
     {
         var end = process.WriteSamples(model, dim, samples, outputs: (model.Outputs + 1) * samples.Count);
-        var sizes = AskWithModel(process, WorkerCall.ComputeOutputs(samples.Count));
+        var sizes = AskWithModel(process, WorkerCall.ComputeOutputs(samples.Count, needsOnlyMean));
         var outputs = new float[sizes[0].GetInt32()];
         var losses = new float[sizes[1].GetInt32()];
         process.Read(end, outputs);

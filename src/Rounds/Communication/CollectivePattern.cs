@@ -21,7 +21,7 @@ internal sealed class CollectivePattern(RunSetup setup) : ServerPattern(setup)
         if (Setup.Time?.AllReduce is not { } steps)
             yield break;
         var clients = Setup.Clients;
-        var lengths = DryRun.Measure(Setup);
+        var lengths = DryRun.Measure(Setup, rounds: steps.Successor is var (last, _) && last < int.MaxValue ? last + 1 : 1);
         var bytes = steps.BytesOfAll(lengths.At(1).InStep.Up, clients) / clients;
         var computing = idleShare is { } idle ? $"; clients compute {format.Percent(1 - idle)} of the time" : "";
         yield return ("all-reduce", $"{steps.Word}, {steps.Steps} steps and {format.Bytes(bytes)} per client and round{computing}");

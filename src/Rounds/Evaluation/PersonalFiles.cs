@@ -17,8 +17,8 @@ internal static class PersonalFiles
     /// <summary>Writes both files.</summary>
     /// <param name="folder">The run directory.</param>
     /// <param name="setup">The experiment.</param>
-    /// <param name="rounds">The evaluated rounds, 1-based, each with its numbers.</param>
-    public static void Write(RunFolder folder, RunSetup setup, IReadOnlyList<(int Round, double[] Numbers)> rounds)
+    /// <param name="rounds">The evaluated rounds, 1-based, each with its numbers. They are read once for each array.</param>
+    public static void Write(RunFolder folder, RunSetup setup, IEnumerable<(int Round, double[] Numbers)> rounds)
     {
         var clients = PersonalEvaluation.ClientsOf(setup);
         var (samples, hasClasses) = (Array.ConvertAll(clients, setup.Data.ClientTests!.Partition.Count), setup.Experiment.HasAccuracy);
@@ -26,11 +26,18 @@ internal static class PersonalFiles
             [("personal_accuracy", true), ("personal_loss", false), ("global_accuracy", true), ("global_loss", false)];
         using (var npz = new NpzWriter(folder.In("personal_clients.npz")))
         {
-            npz.Add<int>("rounds", [rounds.Count], [.. rounds.Select(row => row.Round)]);
+            int[] evaluated = [.. rounds.Select(row => row.Round)];
+            npz.Add<int>("rounds", [evaluated.Length], evaluated);
             npz.Add<int>("client", [clients.Length], clients);
             npz.Add<int>("test_samples", [clients.Length], samples);
             foreach (var (index, (name, isShare)) in values.Index().Where(value => hasClasses || !value.Item.IsShare))
-                npz.Add<double>(name, [rounds.Count, clients.Length], [.. rounds.SelectMany(row => Part(row.Numbers, index))]);
+            {
+                using var array = npz.Begin<double>(name, [evaluated.Length, clients.Length]);
+                foreach (var row in rounds)
+                    array.Write(Part(row.Numbers, index));
+                array.Complete();
+            }
+
             npz.Complete();
         }
 

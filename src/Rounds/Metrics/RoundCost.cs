@@ -6,6 +6,8 @@ internal readonly record struct Amount(double Used, double Discarded = 0)
     public double Total => Used + Discarded;
 
     public static Amount operator +(Amount a, Amount b) => new(a.Used + b.Used, a.Discarded + b.Discarded);
+
+    public static Amount operator *(Amount a, double factor) => new(a.Used * factor, a.Discarded * factor);
 }
 
 /// <summary>The ledger of one or more rounds. Plans, summaries, reports and studies take all their totals from it.</summary>
@@ -23,6 +25,9 @@ internal readonly record struct RoundCost(Amount Up, Amount Down, Amount? Cloud,
 
     public static RoundCost operator +(RoundCost a, RoundCost b) =>
         new(a.Up + b.Up, a.Down + b.Down, (a.Cloud + b.Cloud) ?? b.Cloud, a.Gradients + b.Gradients);
+
+    public static RoundCost operator *(RoundCost a, double factor) =>
+        new(a.Up * factor, a.Down * factor, a.Cloud * factor, a.Gradients * factor);
 
     /// <summary>Reads a round's cost. The column bytes_down includes discarded work, but bytes_up and gradients do not.</summary>
     /// <param name="valueOf">Returns the value of one of the other <see cref="Columns"/>, or null if the round has none.</param>

@@ -15,7 +15,7 @@ public record RoundRecord
     public static IReadOnlyList<RoundColumn> Columns { get; } =
     [
         new(nameof(Round), Unit.Count, "Round number, starting at 1"),
-        new(nameof(TrainLoss), Unit.Number, "Training loss over the simulated clients after the round", IsEvaluated: true),
+        new(nameof(TrainLoss), Unit.Number, "Training loss over the simulated clients; may be estimated", IsEvaluated: true),
         new(nameof(TestLoss), Unit.Number, "Mean loss over the test samples", IsEvaluated: true),
         new(nameof(TestAccuracy), Unit.Share, "Fraction of the test samples classified correctly, 0 to 1", IsEvaluated: true),
         new(nameof(Participants), Unit.Count, "Clients or nodes that took part"),

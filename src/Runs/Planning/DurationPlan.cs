@@ -33,7 +33,7 @@ internal sealed record DurationPlan(
         var clientThreads = MemoryEstimate.Of(setup).LimitThreads(threads);
         var workers = new Workers(1, setup.Architecture, setup.Data.Train);
         var round = ExtrapolateRound(setup, workers, participants, threads, cancellation);
-        var evaluation = ExtrapolateEvaluation(setup, workers, clientThreads) * RoundEvaluation.CountEvaluations(setup.Experiment, rounds);
+        var evaluation = ExtrapolateEvaluations(setup, workers, clientThreads, rounds);
         if (round < ShortRoundSeconds)
         {
             using var core = new CoreBudget(threads).Enter();
@@ -78,7 +78,7 @@ internal sealed record DurationPlan(
         return trial.ServerSeconds + Math.Max(waves * seconds.Average(), longest);
     }
 
-    private static double ExtrapolateEvaluation(RunSetup setup, Workers workers, int threads)
+    private static double ExtrapolateEvaluations(RunSetup setup, Workers workers, int threads, int rounds)
     {
         var data = setup.Data.Test is { Count: > 0 } test ? test : setup.Data.Train;
         int[] rows = [.. Enumerable.Range(0, Math.Min(data.Count, workers.Networks[0].Capacity))];
@@ -88,8 +88,14 @@ internal sealed record DurationPlan(
         var clock = Stopwatch.StartNew();
         evaluator.Evaluate(setup.Start, data, rows, results);
         var secondsPerPiece = clock.Elapsed.TotalSeconds;
-        var pieces = (double)new EvaluatedSamples(setup).CountAll() / rows.Length;
-        return secondsPerPiece * pieces / Math.Clamp(pieces, 1, threads);
+        var earlier = RoundEvaluation.CountEvaluations(setup.Experiment, rounds) - 1;
+        return Extrapolate(setup) + (earlier * Extrapolate(EvaluationEstimates.CreateEstimates(setup) ?? setup));
+
+        double Extrapolate(RunSetup evaluated)
+        {
+            var pieces = (double)new EvaluatedSamples(evaluated).CountAll() / rows.Length;
+            return secondsPerPiece * pieces / Math.Clamp(pieces, 1, threads);
+        }
     }
 
     // Returns the mean of the second half, because the first rounds include compilation, or null if the run diverges.

@@ -9,13 +9,14 @@ internal static class TimeRows
 
     public static IEnumerable<(string Name, string Text)> Create(TimePlan plan, RunSetup setup)
     {
+        var about = plan.IsExtrapolated ? "about " : "";
         if (plan.Seconds is { } seconds)
-            yield return ("simulated", $"{Duration((double)seconds)} in total{Idle(plan)}");
+            yield return ("simulated", $"{about}{Duration((double)seconds)} in total{Idle(plan)}");
         foreach (var row in CommunicationPattern.Create(setup).DescribeRounds(plan.IdleShare, PlanRows.Format))
             yield return row;
         if (setup.Experiment.IsDecentralised)
             yield break;
-        yield return ("updates", $"{plan.Updates:N0}, {plan.Late:N0} dispatches late and {plan.Lost:N0} lost");
+        yield return ("updates", $"{about}{plan.Updates:N0}, {plan.Late:N0} dispatches late and {plan.Lost:N0} lost");
         if (plan.Staleness.Count > 1)
             yield return ("staleness", Histogram(plan.Staleness, plan.Updates));
         if (plan.Shares is { } shares)

@@ -13,7 +13,9 @@ internal sealed record ClientTableView(IReadOnlyList<ClientTableRow> Rows, HeatM
         var setup = run.Setup;
         int[] clients = [.. RankClients(run, measured).Union(Enumerable.Range(0, setup.Clients)).Take(MaxRows)];
         var names = ClientsCsv.AddNames(setup, serverColumns).FirstOrDefault(column => column.Name == "name");
-        var estimatesNodes = NodeSampling.Create(setup, setup.Experiment.Evaluation.NodeSamples) is not null;
+        var isOver = run.Records is [.., var last] && RoundEvaluation.IsLast(setup.Experiment, last);
+        var evaluation = ((isOver ? null : EvaluationEstimates.CreateEstimates(setup)) ?? setup).Experiment.Evaluation;
+        var estimatesNodes = NodeSampling.Create(setup, evaluation.NodeSamples) is not null;
         return new(Array.ConvertAll(clients, CreateRow), ClientsView.MapLabels(setup, clients), estimatesNodes);
 
         ClientTableRow CreateRow(int client)

@@ -44,7 +44,9 @@ internal sealed record MemoryEstimate(RunSetup Setup, long ServerState, long Cli
 
     private long Shared => Data + OnHost((SharedVectors * Model) + (2 * ServerState));
 
-    private long Network => Setup.Architecture.ActivationBytes?.Invoke(Setup.Local.BatchSize ?? 0) ?? 0;
+    private int MaxBatch => Setup.HasExternalClients ? int.MaxValue : Setup.Data.Train.Count;
+
+    private long Network => Setup.Architecture.ActivationBytes?.Invoke(Math.Min(Setup.Local.BatchSize ?? 0, MaxBatch)) ?? 0;
 
     /// <summary>Estimates from the types of the states, without running the algorithm. Use it to plan, but not to reject.</summary>
     public static MemoryEstimate Of(RunSetup setup) => FindLowerBound(setup) with { ClientState = setup.Runtime.EstimateClientState() };

@@ -70,8 +70,7 @@ internal static class MisleadingRuns
             return false;
         if (local is { Steps: null, BatchSize: not null } && setup.ClientsWithData < setup.Clients)
             return false;
-        var largest = Enumerable.Range(0, setup.ClientsWithData).Select(setup.Data.Partition.Count).DefaultIfEmpty(1).Max();
-        return local.StepsFor(largest) + AlgorithmFacts.PersonalSteps(experiment) == 1;
+        return local.StepsFor(Math.Max(1, setup.LargestClient)) + AlgorithmFacts.PersonalSteps(experiment) == 1;
     }
 
     private static string? CheckAttack(RunSetup setup)

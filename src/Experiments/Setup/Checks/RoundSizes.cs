@@ -80,9 +80,12 @@ internal readonly record struct RoundSizes(int Least, int Most)
         return new(canLoseUpdates ? 1 : Math.Min(counts.Min(), waitFor), most);
     }
 
+    // Of a very long run, only the first rounds are drawn, so that loading it takes no longer than loading a short one.
     private static IEnumerable<int> CountSelected(RunSetup setup)
     {
-        var rounds = setup.Experiment.BuiltIn.Participation is "full" or "uniform" ? 1 : setup.Experiment.Rounds;
+        const int MaxDraws = 10_000_000, MinRounds = 1000, MaxRounds = 100_000;
+        var drawn = Math.Min(setup.Experiment.Rounds, Math.Clamp(MaxDraws / setup.Clients, MinRounds, MaxRounds));
+        var rounds = setup.Experiment.BuiltIn.Participation is "full" or "uniform" ? 1 : drawn;
         return Enumerable.Range(1, rounds).Select(round => setup.Participation.Participants(round).Length);
     }
 }

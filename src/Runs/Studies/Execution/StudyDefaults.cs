@@ -45,8 +45,15 @@ internal sealed class StudyDefaults(string folder, StudyFile former, IReadOnlyLi
                where change == DefaultChange.Placement ? ShufflesNodes(experiment, own, isSet) : IsEarlier(change, arm, own)
                select change,
         ];
-        _kept.UnionWith(found);
+        _kept.UnionWith(found.Where(change => !change.IsSilent));
         return found;
+    }
+
+    /// <summary>Returns the recorded <c>evaluation.every</c> that the further runs of an arm keep, or null.</summary>
+    public int? FindEvery(string arm, Experiment experiment)
+    {
+        var runs = ListRuns(arm, experiment) is [_, ..] own ? own : Runs;
+        return (int?)runs.Select(run => Setting.NumberOf(ReadValue(run, EvaluationDefaults.Every) ?? "")).Where(every => every > 0).Min();
     }
 
     // An arm that has not started follows the rest of its study. An added one has no runs to follow.

@@ -45,7 +45,7 @@ internal sealed record StudyDuration(int Threads, IReadOnlyList<ArmDuration> Arm
             var fitting = budget.CountFitting(MemoryEstimate.Of(setup).EstimateInStudy());
             var atOnce = Math.Min(fitting, usable);
             var threads = Math.Min(setup.Experiment.Parallelism!.Value, (int)Math.Round((double)usable / atOnce));
-            var duration = DurationPlan.Measure(setup, RunPlan.Of(setup), threads, loading, cancellation);
+            var duration = DurationPlan.Measure(setup, RunPlan.Of(setup, cancellation), threads, loading, cancellation);
             notes.AddRange(duration.Notes);
             return duration.Seconds / atOnce;
         }

@@ -30,6 +30,13 @@ internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candid
     /// <summary>The experiment as its file has it, without any tuned value; null if nothing is tuned, or if that is not valid.</summary>
     public Experiment? Untuned { get; init; }
 
+    /// <summary>Returns the arm with the same change in all its experiments.</summary>
+    public PlannedArm Select(Func<Experiment, Experiment> change)
+    {
+        Candidate[] changed = [.. Candidates.Select(one => one with { Experiment = change(one.Experiment) })];
+        return this with { Candidates = changed, Distinct = Search.Distinct(changed), Untuned = Untuned is null ? null : change(Untuned) };
+    }
+
     /// <summary>Returns the arm with further candidates, which differ from all others.</summary>
     public PlannedArm AddCandidates(IReadOnlyList<Candidate> added) =>
         this with { Candidates = [.. Candidates, .. added], Distinct = [.. Distinct, .. added] };

@@ -79,7 +79,7 @@ public sealed class DerivedDefaultsTests : IDisposable
         Assert.Equal(value, Configuration.Of(resolved).ToDictionary().GetValueOrDefault(key));
         Assert.Equal(resolved, ExperimentSetup.Load(submitted).File.Text);
         Assert.Equal(resolved, ExperimentSetup.Load(ExperimentFile.Parse(resolved, "experiment.yaml")).File.Text);
-        Assert.Empty(stored.KeptDefaults);
+        Assert.DoesNotContain(stored.KeptDefaults, change => !change.IsSilent);
     }
 
     [Fact]

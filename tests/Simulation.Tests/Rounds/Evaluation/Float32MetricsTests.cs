@@ -27,7 +27,7 @@ public sealed class Float32MetricsTests : IDisposable
     [Theory]
     [InlineData("seed=1", true)]
     [InlineData("model={ kind: linear }", false)]
-    [InlineData("evaluation.stop_at_accuracy=0.9", false)]
+    [InlineData("evaluation.stop_at_accuracy=0.9", true)]
     [InlineData("data.external_clients=1", false)]
     public void OnlyAPlainMlp_HasFloat32Metrics(string set, bool isFloat32)
     {
