@@ -13,7 +13,7 @@ internal static class TestSubmission
 
         // Without a resolved file, the experiment counts as one that lacks its corrections and keeps the earlier defaults.
         var needsResolvedFile = experiment.Compression.Up.ErrorFeedback || experiment.Schedule is { Staleness.Kind: not "none" }
-            || DefaultChange.All.Any(change => change.Matters(experiment));
+            || DefaultChange.All.Any(change => !change.IsSilent && change.Matters(experiment));
         try
         {
             return needsResolvedFile ? submission with { Resolved = ExperimentSetup.Load(experiment).File.Text } : submission;

@@ -84,8 +84,8 @@ internal static class ExperimentApi
         return files;
     }
 
-    private static async Task<RoundView[]> Rounds(string id, ExperimentControl control, int from = 1) =>
-        [.. (await control.Rounds(id, from, RoundsAtOnce)).Select(RoundView.From)];
+    private static async Task<RoundView[]> Rounds(string id, ExperimentControl control, CancellationToken cancellation, int from = 1) =>
+        [.. (await control.Rounds(id, from, RoundsAtOnce, cancellation)).Select(RoundView.From)];
 
     private static async Task<ExperimentView> Cancel(string id, ExperimentControl control, HttpContext http) =>
         ExperimentView.From(await control.Cancel(id, http.Features.Get<Caller>()));

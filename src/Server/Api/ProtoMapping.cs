@@ -77,6 +77,7 @@ internal static class ProtoMapping
         Algorithm = info.Submission.Algorithm,
         Clients = (uint)info.Submission.Clients,
         Parameters = (ulong)info.Submission.Parameters,
+        EstimatedColumns = { Runs.Keys.Estimates.ListColumns(info.Submission.Resolved) },
         Decentralised = Runs.Keys.Configuration.IsDecentralised(info.Submission.Resolved),
         HasPersonalPart = Runs.Keys.Configuration.HasPersonalPart(Runs.Keys.Configuration.Of(info.Submission.Resolved)),
     };
@@ -91,7 +92,7 @@ internal static class ProtoMapping
         Reason = status.Phase == ExperimentPhase.Complete ? "" : status.Message,
     };
 
-    public static Proto.RoundRecord ToProto(this Commit commit)
+    public static Proto.RoundRecord ToProto(this RoundSummary commit)
     {
         var message = RoundMessage.Of(commit.Record);
         message.Dropped.Add(commit.Dropped.Select(dropped => new Dropped { Client = (uint)dropped.Client, Reason = dropped.Reason }));

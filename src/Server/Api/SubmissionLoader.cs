@@ -29,7 +29,8 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         {
             files.Lease = await Task.Run(() => AcquirePlugIn(files), cancellation);
             await using var registration = cancellation.Register(() => files.Lease?.Dispose());
-            return await RunInTurn(() => read(LoadSetup(files)), isPython: files.Lease is not null, cancellation);
+            var loaded = await RunInTurn(() => LoadSetup(files), isPython: files.Lease is not null, cancellation);
+            return await Task.Run(() => read(loaded), cancellation);
         }
         catch (InputException e)
         {
@@ -127,8 +128,6 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         if (isGpuBusy)
             resolved = resolved.Replace("\ndevice: cpu\n", $"\ndevice: \"{device.Device}\"\n", StringComparison.Ordinal);
         List<string> notes = [.. HideFolder(setup.Notes, files.Folder)];
-        if (EvaluationCost.Find(setup)?.Describe() is { } evaluation)
-            notes.Add(evaluation);
         if (files.PlugIn is null && setup.File.Program is { } program)
             notes.Add($"The submission names no plug-in, so it uses the server's plug-in {OtherProgramException.Describe(program)}.");
         return new(setup, resolved, notes, hasGpuWorkers, isGpuBusy ? null : setup.Kernels.ToString());

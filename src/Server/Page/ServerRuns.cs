@@ -69,7 +69,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     {
         var id = info.Id;
         var known = _curves.Get(id) is { } kept && kept.Round.Length <= done ? kept : RunCurves.None;
-        var next = await control.Rounds(id, known.Round.Length + 1, done - known.Round.Length);
+        var next = await control.Rounds(id, known.Round.Length + 1, done - known.Round.Length, CancellationToken.None);
         if (next.Count == 0)
             return known;
         return _curves.Keep(id, known.With(RunCurves.From(
@@ -105,7 +105,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         var manifest = await control.ReadManifest(info);
         if (manifest is null && info.Status.Phase != ExperimentPhase.Diverged)
             return null;
-        RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue)).Select(commit => commit.Record)];
+        RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue, CancellationToken.None)).Select(commit => commit.Record)];
         return manifest is null
             ? StudyRun.Diverged(id, info.Submission.Resolved, rounds)
             : StudyRun.From(id, manifest, info.Submission.Resolved, rounds);

@@ -20,6 +20,7 @@ internal sealed class CommitWriter(ExperimentStore store, string id, bool gather
 
     private readonly Lock _gate = new();
     private List<Commit> _waiting = [];
+    private long _waitingBytes;
     private WireBuffer? _state;
     private bool _isWriting;
     private Task<bool> _writing = Task.FromResult(true);
@@ -33,7 +34,10 @@ internal sealed class CommitWriter(ExperimentStore store, string id, bool gather
     public Task<bool> Room()
     {
         lock (_gate)
-            return gathers && !_writing.IsCompleted && _waiting.Count < MostWaiting ? Task.FromResult(true) : Flush();
+        {
+            var isFull = _waiting.Count >= MostWaiting || _waitingBytes > Commit.MaxWaitingDetailBytes;
+            return gathers && !_writing.IsCompleted && !isFull ? Task.FromResult(true) : Flush();
+        }
     }
 
     /// <summary>Has a round committed, after <see cref="Room"/>.</summary>
@@ -43,6 +47,7 @@ internal sealed class CommitWriter(ExperimentStore store, string id, bool gather
         lock (_gate)
         {
             _waiting.Add(commit);
+            _waitingBytes += commit.DetailBytes;
             _state?.Recycle();
             _state = state;
             if (_hurry.Task.IsCompleted)
@@ -92,7 +97,7 @@ internal sealed class CommitWriter(ExperimentStore store, string id, bool gather
         List<Commit> rounds;
         WireBuffer? state;
         lock (_gate)
-            (rounds, state, _waiting, _state) = (_waiting, _state, [], null);
+            (rounds, state, _waiting, _state, _waitingBytes) = (_waiting, _state, [], null, 0);
         var begin = time.GetTimestamp();
         var isCommitted = store.Add(id, rounds, state);
         state?.Recycle();

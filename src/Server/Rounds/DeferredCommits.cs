@@ -23,6 +23,7 @@ internal sealed class DeferredCommits(
     private int[] _storedBroadcasts = Array.ConvertAll(executor.OpenBroadcasts, broadcast => broadcast.Round);
     private CacheEntry? _serverState;
     private TimeSpan _lastWrite;
+    private long _detailBytes;
 
     /// <summary>Takes a round that the engine has just finished, and shows it to those who watch.</summary>
     /// <param name="serverState">The server's state after it, which is recycled; null without a server.</param>
@@ -43,7 +44,9 @@ internal sealed class DeferredCommits(
 
             _interval.AddRound(round.Record);
             var bytes = entry.Bytes + (_states.Count * _stateBytes) + _broadcasts.Sum(broadcast => (long)broadcast.Dense.Length);
-            return context.Silo.CommitPolicy.IsDue(_interval.Elapsed, _interval.LongestRound, bytes, _states.Count, _lastWrite);
+            _detailBytes += round.DetailBytes;
+            return _detailBytes > Storage.Commit.MaxWaitingDetailBytes
+                || context.Silo.CommitPolicy.IsDue(_interval.Elapsed, _interval.LongestRound, bytes, _states.Count, _lastWrite);
         }
     }
 
@@ -104,6 +107,7 @@ internal sealed class DeferredCommits(
         var lastRound = _rounds[^1].Record.Round;
         _rounds.Clear();
         _states.Clear();
+        _detailBytes = 0;
         experiment.Cache.Drop(_serverState);
         foreach (var state in stored)
         {

@@ -28,7 +28,7 @@ internal static class IncompleteRun
     private static async Task<string> WriteFiles(
         RunFolder folder, AggregatorContext context, Submission submission, ExperimentStatus status)
     {
-        var (commits, damage) = ReadIntactCommits(context.Silo.Store, context.Id);
+        var (commits, damage) = ReadIntactCommits(context.Silo.Store, context.Id, submission);
         LoadedExperiment? experiment = null;
         try
         {
@@ -44,16 +44,16 @@ internal static class IncompleteRun
         {
             // Whatever made the experiment fail, such as a missing dataset, may also keep it from loading.
             WriteMetricsOnly(folder, submission, commits);
-            var metrics = $"These are its metrics up to round {commits.LastOrDefault()?.Record.Round ?? 0} of {submission.Rounds}";
+            var metrics = $"These are its metrics up to round {(commits is [.., var last] ? last.Record.Round : 0)} of {submission.Rounds}";
             if (e is StorageException && experiment is not null && WriteIntactModel(folder, context, experiment, commits) is { } round)
                 return $"{metrics}, and its last intact model, that after round {round}. {e.Message}";
             return $"{metrics}. Its model cannot be loaded: {e.Message}";
         }
     }
 
-    private static (List<Commit> Commits, StorageException? Damage) ReadIntactCommits(ExperimentStore store, string id)
+    private static (CommitLog Commits, StorageException? Damage) ReadIntactCommits(ExperimentStore store, string id, Submission submission)
     {
-        var commits = new List<Commit>();
+        var commits = new CommitLog(store, id, submission.ExternalClients > 0);
         StorageException? damage = null;
         foreach (var round in Enumerable.Range(1, store.RoundsDone(id)))
         {
@@ -71,19 +71,18 @@ internal static class IncompleteRun
     }
 
     // Returns the model's round, or null if no stored model is intact.
-    private static int? WriteIntactModel(RunFolder folder, AggregatorContext context, LoadedExperiment experiment, List<Commit> commits)
+    private static int? WriteIntactModel(RunFolder folder, AggregatorContext context, LoadedExperiment experiment, CommitLog commits)
     {
         // Personal models would need the state of every client.
         var description = experiment.Setup.Experiment;
         var evaluation = description.Evaluation with { Personalised = false };
         var setup = experiment.Setup with { Experiment = description with { Evaluation = evaluation } };
-        var rounds = commits.ConvertAll(commit => commit.Record.Round);
+        var rounds = commits.Select(commit => commit.Record.Round).ToArray();
         foreach (var round in Recovery.ListCandidates(context.Silo.Store, experiment, rounds.LastOrDefault()).Intersect(rounds))
         {
             try
             {
-                var earlier = commits.FindAll(commit => commit.Record.Round <= round);
-                ModelFiles.Write(folder, setup, CommittedRun.LoadModels(experiment, context, earlier));
+                ModelFiles.Write(folder, setup, CommittedRun.LoadModels(experiment, context, commits.CopyUpTo(round)));
                 return round;
             }
             catch (StorageException)
@@ -95,11 +94,11 @@ internal static class IncompleteRun
         return null;
     }
 
-    private static void WriteMetricsOnly(RunFolder folder, Submission submission, List<Commit> commits)
+    private static void WriteMetricsOnly(RunFolder folder, Submission submission, CommitLog commits)
     {
         Folders.DeleteTree(folder.Path);
         Directory.CreateDirectory(folder.Path);
         AtomicFile.Write(folder.Experiment, submission.Resolved);
-        new MetricsCsv(folder.Metrics, commits.ConvertAll(commit => commit.Record)).Dispose();
+        new MetricsCsv(folder.Metrics, [.. commits.Select(commit => commit.Record)]).Dispose();
     }
 }

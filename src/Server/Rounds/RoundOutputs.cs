@@ -33,11 +33,19 @@ internal sealed class RoundOutputs(RunSetup setup, ExperimentStore store, string
             store.SetOutput(id, State, round, [.. Convert.FromHexString(outcome.StateHash), .. state]);
     }
 
-    /// <summary>Writes the files into a run directory.</summary>
+    /// <summary>Writes the files into a run directory, together with evaluation.npz.</summary>
+    /// <param name="details">The rows of that file, which are read once.</param>
     /// <exception cref="StorageException">A record is missing or damaged.</exception>
-    public void Write(RunFolder folder, IReadOnlyList<RoundRecord> records)
+    public void Write(RunFolder folder, IReadOnlyList<RoundRecord> records, IEnumerable<double[]> details)
     {
         folder.PrepareCheckpoint();
+        using (var file = EvaluationFile.Open(folder, setup, records: []))
+        {
+            foreach (var row in details)
+                file?.Append(row);
+            file?.Pack(folder, records);
+        }
+
         using (var file = TrajectoryFile.Open(folder, setup, rounds: 0))
             Write(file, Trajectory, folder, records);
         using (var file = StateReportFile.Open(folder, setup, rounds: 0))

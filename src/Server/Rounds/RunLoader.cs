@@ -39,8 +39,10 @@ internal sealed class RunLoader(AggregatorContext context, RetryLimit retries)
         return await Task.Run(() =>
         {
             _store.DeleteProgress(context.Id);
-            var rounds = Enumerable.Range(1, _store.RoundsDone(context.Id));
-            return CommittedRun.Load(experiment, context, [.. rounds.Select(round => _store.RequireCommit(context.Id, round))]);
+            var commits = new CommitLog(_store, context.Id, experiment.Setup.HasExternalClients);
+            foreach (var round in Enumerable.Range(1, _store.RoundsDone(context.Id)))
+                commits.Add(_store.RequireCommit(context.Id, round));
+            return CommittedRun.Load(experiment, context, commits);
         });
     }
 

@@ -56,7 +56,7 @@ internal static class RunPublisher
         // As IGrowingFile.PackInterim does in one process.
         if (setup.Time is { TakesAll: false })
             EventsFile.Write(folder, timings, records);
-        EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>().TakeLast(1));
+        EvaluationFile.Write(folder, setup, [.. run.Commits.ReadDetails(last: 1)]);
         var observed = ObservedRun.From(folder, setup, records, soFar.Totals) with { IsRunning = true };
         var timeline = soFar.CreateTimeline(Math.Min(records.Count, TimedRound.MostRounds));
         var submission = silo.Store.Submission(run.Experiment.Id);
@@ -101,10 +101,9 @@ internal static class RunPublisher
         files.Begin();
         if (!setup.IsGossip && (setup.Time is not null || soFar.RealTimes is not null))
             EventsFile.Write(folder, timings, soFar.Records, soFar.RealTimes);
-        EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>());
         new MetricsCsv(folder.Metrics, soFar.Records, [.. ExtraColumns.For(setup).Select(column => column.Name)]).Dispose();
-        run.Outputs.Write(folder, soFar.Records);
-        files.WriteBestModel(run.Best?.SelectModel(run.Commits.LastOrDefault()?.Record, soFar.Models));
+        run.Outputs.Write(folder, soFar.Records, run.Commits.ReadDetails());
+        files.WriteBestModel(run.Best?.SelectModel(soFar.Records is [.., var last] ? last : null, soFar.Models));
         return (files, soFar);
     }
 
@@ -129,7 +128,7 @@ internal static class RunPublisher
         var setup = run.Experiment.Setup with { MixedKernels = isMixed };
         var (totals, timings) = (new ClientTotals(), new List<RoundTiming>());
         var pattern = CommunicationPattern.Create(setup);
-        foreach (var (index, commit) in run.Commits.Index())
+        foreach (var (index, commit) in run.Commits.ReadUpdates().Index())
         {
             var outcome = pattern.RouteMessages(index + 1, commit.ToOutcome());
             totals.Add(outcome);
@@ -141,16 +140,16 @@ internal static class RunPublisher
 
         RoundRecord[] records = [.. run.Commits.Select(commit => commit.Record)];
         var soFar = new RunSoFar(
-            setup, run.Engine.Models, records, totals, round => run.Commits[round - 1].Participants, run.Engine.Schedule)
+            setup, run.Engine.Models, records, totals, round => run.Commits.ReadUpdates(round - 1).Participants, run.Engine.Schedule)
         {
             NodeClocks = run.Engine.NodeClocks,
         };
         return (AddRealTimes(soFar, run.Commits), timings);
     }
 
-    private static RunSoFar AddRealTimes(RunSoFar run, List<Commit> commits)
+    private static RunSoFar AddRealTimes(RunSoFar run, CommitLog commits)
     {
-        if (commits.Count == 0 || commits.Exists(commit => commit.Measured is null))
+        if (commits.Count == 0 || commits.Any(commit => commit.Measured is null))
             return run;
         Aggregation[] aggregations = [.. commits.Select(commit => commit.ToAggregation()).OfType<Aggregation>()];
         run = run with { RealTimes = new([.. commits.Select(commit => commit.Measured!)], aggregations) };

@@ -77,10 +77,11 @@ internal static class SiteSummary
     /// <summary>Returns the columns of clients.csv with each client's last evaluation, or none if no client has evaluated.</summary>
     public static IEnumerable<ClientColumn> ListColumns(CommittedRun run)
     {
-        if (!run.Commits.Exists(commit => commit.Evaluations is not null))
+        if (!run.Commits.Any(commit => commit.Evaluations is not null))
             yield break;
         var history = new SiteHistory();
-        run.Commits.ForEach(history.Add);
+        foreach (var commit in run.Commits)
+            history.Add(commit);
         var sites = run.Experiment.Sites;
         var names = sites.ListJoined().ToDictionary(client => client, client => sites.FindSite(client)?.Name);
         yield return new("evaluated_round", client => history.Find(client).EvaluatedRound);
@@ -107,9 +108,9 @@ internal static class SiteSummary
         yield return $"External clients missed rounds for which they were selected: {string.Join(", ", counts)}{others}.";
     }
 
-    private static IEnumerable<string> DescribeGaps(List<Commit> commits)
+    private static IEnumerable<string> DescribeGaps(CommitLog commits)
     {
-        var skipped = commits.Count(commit => commit is { Participants: [], Dropped.Count: > 0, Unsummed: null or [] });
+        var skipped = commits.Count(commit => commit is { Record.Participants: 0, Dropped.Count: > 0, Unsummed: null or [] });
         if (skipped > 0)
             yield return $"{skipped} of {commits.Count} rounds had no participants, because too few of the selected clients replied.";
         if (commits is [.., { Evaluations: { } last }] && Array.FindAll(last, result => result.Failure is not null) is [_, ..] missing)

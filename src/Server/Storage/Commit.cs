@@ -23,6 +23,12 @@ internal sealed record Commit(
     Arrival[]? Updates = null,
     int[][]? Lengths = null)
 {
+    /// <summary>The most <see cref="DetailBytes"/> of all rounds that wait for their commit.</summary>
+    public const long MaxWaitingDetailBytes = 16 << 20;
+
+    [JsonIgnore]
+    public long DetailBytes => sizeof(double) * (Details?.LongLength ?? 0);
+
     /// <summary>Whether the kernels that computed it are gone.</summary>
     [JsonIgnore]
     public bool IsOfFirstKernels { get; init; }
@@ -75,6 +81,12 @@ internal sealed record Commit(
         Secure = Unsummed is null ? null : new(null) { Unsummed = Array.ConvertAll(Unsummed, one => (one.Client, one.BytesUp)) },
     };
 }
+
+/// <summary>The part of a <see cref="Commit"/> that the API shows. Reading it skips the arrays.</summary>
+internal sealed record RoundSummary(RoundRecord Record, IReadOnlyList<DroppedClient> Dropped, bool MixedKernels);
+
+/// <summary>That part of a <see cref="CommitRecord"/>.</summary>
+internal sealed record RoundSummaryRecord(int Version, RoundSummary? Commit);
 
 /// <summary>A client that gave keys for a secure sum and is not in it.</summary>
 /// <param name="BytesUp">Bytes that it sent.</param>

@@ -17,6 +17,7 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
     private const Table UnknownTable = (Table)(-1);
     private readonly Lock _adding = new();
     private readonly Lock _batches = new();
+    private readonly Dictionary<string, int> _lastCommits = [];
     private int _writes;
 
     public bool Add(RecordKey key, ReadOnlySpan<byte> value)
@@ -49,7 +50,7 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
     public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
     {
         using var writing = gate?.Enter();
-        if (Rounds(first.Experiment, first.Table, first.Owner).Any(round => round >= first.Round && round < first.Round + values.Length))
+        if (FindLastCommit(first.Experiment) >= first.Round)
             return false;
         Write(with, content);
         var folder = Path.GetDirectoryName(PathOf(first))!;
@@ -115,6 +116,23 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
             RecordBatchFolder.Finish(folder);
             return ListRounds(folder);
         }
+    }
+
+    public int FindLastCommit(string experiment)
+    {
+        var folder = Path.GetDirectoryName(PathOf(new(experiment, Table.Commit)))!;
+        lock (_batches)
+        {
+            // Rounds are added in order, and removed from the end. So the folder is listed only at first, and after a rollback.
+            RecordBatchFolder.Finish(folder);
+            if (!_lastCommits.TryGetValue(experiment, out var last) || !Exists(last))
+                last = ListRounds(folder).LastOrDefault();
+            while (Exists(last + 1))
+                last++;
+            return _lastCommits[experiment] = last;
+        }
+
+        bool Exists(int round) => File.Exists(PathOf(new(experiment, Table.Commit, 0, round)));
     }
 
     public void Delete(RecordKey key)

@@ -37,6 +37,9 @@ internal interface IRecordStore
     /// <summary>The rounds for which an owner has a row, ascending.</summary>
     IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0);
 
+    /// <summary>The highest committed round, or 0. Every status asks for it, so a store should not list all rounds.</summary>
+    int FindLastCommit(string experiment) => Rounds(experiment, Table.Commit) is [.., var last] ? last : 0;
+
     /// <summary>Removes a row; it may be missing.</summary>
     void Delete(RecordKey key);
 

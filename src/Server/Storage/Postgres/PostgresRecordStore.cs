@@ -156,6 +156,15 @@ internal sealed class PostgresRecordStore(
         return rounds;
     }
 
+    public int FindLastCommit(string experiment)
+    {
+        using var turn = _pool.TakeTurn();
+        using var command = Command(
+            "SELECT max(round) FROM starling_row WHERE experiment = $1 AND kind = $2 AND owner = $3 AND round >= $4",
+            new(experiment, Table.Commit));
+        return command.ExecuteScalar() as int? ?? 0;
+    }
+
     public void Delete(RecordKey key)
     {
         using var turn = _pool.TakeTurn();
