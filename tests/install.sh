@@ -30,6 +30,7 @@ conda_packages=(
   wandb optuna hydra-core onnx onnxscript                               # docs/recipes.md
 )
 npm_packages=(eslint@9.39.1 @eslint/js@9.39.1 globals@17.15.1)
+[[ ${1:-} != exhaustive ]] || debian_packages+=(firefox-esr)
 # Other distributions of Node.js include npm, and conflict with Debian's package.
 command -v npm >/dev/null || debian_packages+=(nodejs npm)
 

@@ -15,8 +15,8 @@ internal static class Html
     public static string ListFindings(IEnumerable<RunFinding> findings)
     {
         var items = findings.Select(finding => finding.Severity == Severities.Advice
-            ? $"<li>{Escape(finding.Text)}</li>\n"
-            : $"<li data-severity=\"{Escape(finding.Severity)}\">{Escape(finding.Text)}</li>\n");
+            ? $"<li>{MarkCode(finding.Text)}</li>\n"
+            : $"<li data-severity=\"{Escape(finding.Severity)}\">{MarkCode(finding.Text)}</li>\n");
         return $"<ul class=\"observations\">\n{string.Concat(items)}</ul>\n";
     }
 
@@ -29,9 +29,6 @@ internal static class Html
 
     public static string Charts(IEnumerable<Chart> charts) =>
         $"<div class=\"charts\">\n{string.Concat(charts.Select(chart => Figure(ChartFigure.Draw(chart))))}</div>\n";
-
-    /// <summary>A drawing over the whole width.</summary>
-    public static string Figure(Drawing drawing) => $"<figure>{SvgDrawing.Inline(drawing)}</figure>\n";
 
     public static string Facts(IEnumerable<(string Name, string Value)> facts)
     {
@@ -51,4 +48,10 @@ internal static class Html
             html.Append("<tr>").Append(string.Concat(row.Select(cell => $"<td>{Escape(cell)}</td>"))).Append("</tr>\n");
         return html.Append("</tbody></table></div>\n").ToString();
     }
+
+    private static string Figure(Drawing drawing) => $"<figure>{SvgDrawing.Inline(drawing)}</figure>\n";
+
+    // Messages put commands between backticks.
+    private static string MarkCode(string text) =>
+        string.Concat(text.Split('`').Select((part, i) => i % 2 == 0 ? Escape(part) : $"<code>{Escape(part)}</code>"));
 }

@@ -11,9 +11,6 @@ internal sealed class RunReport(
 {
     private const int RequestedTiles = 4;
 
-    private const string TimelineNote =
-        "Each line is an aggregation; the update that it waited for is outlined. Open timeline.json in ui.perfetto.dev for more.";
-
     /// <summary>Reads what a complete run has left.</summary>
     /// <exception cref="InputException">It is no complete run, or has no views.json, as those of the first version.</exception>
     public static RunReport Read(string directory, Catalogue? catalogue = null)
@@ -46,11 +43,11 @@ internal sealed class RunReport(
         ];
         ChartFigure.WriteSvg(folder.In("curves.svg"), charts);
         var curves = RunCurves.From(records, views.IsDecentralised);
-        var run = ListedRun.From("run", Path.GetFileName(folder.Path), manifest.Status, text, curves);
-        new ReportPage(experiment.Name, RunConfiguration.From(text).DescribeRun(views), [new(run, curves.Thin(), views)])
+        var run = ListedRun.From("run", Path.GetFileName(folder.Path), manifest.Status, text, curves, manifest);
+        new ReportPage(experiment.Name, RunConfiguration.From(text).DescribeRun(views), [new(run, curves, views)])
         {
             Above = Html.Tiles(Tiles()) + RenderFindings(),
-            Static = Html.Charts(charts) + RenderTimeline(),
+            Static = Html.Charts(charts),
             Below = string.Concat(
                 Html.Section("Metrics", MetricsTable.Render(records, requested)),
                 Html.Section("Participation", ParticipationSummary.Render(records, views)),
@@ -65,16 +62,6 @@ internal sealed class RunReport(
         var remark = RunFinding.CreateAll(Severities.Misleading, ModelObservations.Unreliable.Name, views.Remark);
         var findings = RunFinding.Sort([.. manifest.ListFindings(), .. remark]);
         return findings.Length == 0 ? "" : Html.Section("Findings", Html.ListFindings(findings));
-    }
-
-    private string RenderTimeline()
-    {
-        if (!views.Timeline.Any(round => round.Updates.Count > 0 || !views.IsRealTime))
-            return "";
-        var figure = Html.Figure(TimelineFigure.Draw(views.Timeline, views.IsRealTime));
-        return views.IsRealTime
-            ? Html.Section("Real time", figure + Html.Paragraph($"{TimelineNote} The parts of a bar show their lengths, not their order."))
-            : Html.Section("Simulated time", figure + Html.Paragraph(TimelineNote));
     }
 
     private static string ConfigurationOf(string text)

@@ -39,7 +39,7 @@ public sealed class PageComparisonTests : IDisposable
         var (_, sweep, _) = await Captured.RunAsync("compare", _folder["study"], "--vary", "local.learning_rate");
         var rows = await TextsAsync(browser, ".sweep tr", "row => [...row.cells].map(cell => cell.innerText).join(' ')");
         Assert.Equal(sweep.Split('\n')[..4].Where(line => line[0] != '─').Select(line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries))), rows);
-        Assert.StartsWith("%PDF", (string?)await browser.EvaluateAsync("ask(`/comparison/figure.pdf?${comparisonQuery()}`).then(reply => reply.text())"));
+        Assert.StartsWith("%PDF", (string?)await browser.EvaluateAsync("post('/comparison/figure.pdf', createComparisonBody()).then(reply => reply.text())"));
         Assert.Empty(await browser.FaultsAsync());
         Assert.Empty(browser.Errors);
     }

@@ -27,6 +27,9 @@ public sealed class PageTopologyTests : IDisposable
             Assert.Equal(places, (string?)await browser.EvaluateAsync(Places));
         }
 
+        await browser.EvaluateAsync("(menu => { menu.value = 'class'; menu.dispatchEvent(new Event('change')); })(document.querySelector('[name=node-colours]'))");
+        await browser.LoadAgainAsync("location.reload()");
+        await browser.WaitAsync("document.querySelector('[name=node-colours]')?.value === 'class'");
         Assert.InRange((int)(await browser.EvaluateAsync("document.querySelector('#runs tr').offsetHeight"))!, 20, 35);
         Assert.Contains("mean node accuracy", (string?)await browser.EvaluateAsync("document.querySelector('.tiles').innerText"));
         Assert.Empty(browser.Errors);
@@ -166,9 +169,7 @@ public sealed class PageTopologyTests : IDisposable
         await browser.WaitAsync("document.querySelector('[data-view=clients]') && document.querySelector('#charts canvas')");
 
         Assert.True((bool?)await browser.EvaluateAsync("document.querySelector('#charts canvas').getBoundingClientRect().bottom < 900"));
-        Assert.Matches(
-            @"participation.count 2\n\d{4}-\d\d-\d\d \d\d:\d\d",
-            (string?)await browser.EvaluateAsync("[...document.querySelectorAll('#runs .changes')].map(cell => cell.textContent).join()"));
+        Assert.Equal(["fedavg count 2", "fedavg count 3"], (await browser.ReadTextsAsync("#runs b")).Order());
     }
 
     private static async Task<string?> ReadTextAsync(Browser browser, string view) =>

@@ -19,6 +19,7 @@ public sealed class Browser : IAsyncDisposable
     private readonly bool _ownsContext;
     private readonly DevToolsConnection _tab;
     private bool _hasLeftEmptyPage;
+    private int _loads;
 
     private Browser(Chromium chromium, string context, bool ownsContext) =>
         (_chromium, _context, _ownsContext, _tab) = (chromium, context, ownsContext, new(Record));
@@ -85,6 +86,35 @@ public sealed class Browser : IAsyncDisposable
         }
 
         await _tab.CallAsync("Page.navigate", new() { ["url"] = address.ToString() });
+    }
+
+    /// <summary>Accepts the self-signed certificate of a test's server.</summary>
+    public Task AcceptCertificatesAsync() => _tab.CallAsync("Security.setIgnoreCertificateErrors", new() { ["ignore"] = true });
+
+    /// <summary>Chooses files in a field, as its dialog would.</summary>
+    public async Task ChooseFilesAsync(string selector, params string[] paths)
+    {
+        var field = await _tab.CallAsync("Runtime.evaluate", new() { ["expression"] = $"document.querySelector('{selector}')" });
+        await _tab.CallAsync("DOM.setFileInputFiles", new()
+        {
+            ["objectId"] = field["result"]!["objectId"]!.DeepClone(),
+            ["files"] = new JsonArray([.. paths.Select(path => JsonValue.Create(path))]),
+        });
+    }
+
+    /// <summary>Evaluates an expression that makes the page load again, and waits until it has.</summary>
+    public async Task LoadAgainAsync(string expression)
+    {
+        var before = _loads;
+        await EvaluateAsync($"setTimeout(() => {{ {expression} }}); 0");
+        await Wait.Until(() => _loads > before, "the page to load again");
+    }
+
+    /// <summary>The visible text of each element that a selector finds.</summary>
+    public async Task<string[]> ReadTextsAsync(string selector)
+    {
+        var texts = await EvaluateAsync($"[...document.querySelectorAll(`{selector}`)].map(one => one.innerText.trim())");
+        return [.. texts!.AsArray().Select(text => (string)text!)];
     }
 
     /// <summary>Sets the window's size in pixels, and whether its user prefers dark pages.</summary>
@@ -176,7 +206,9 @@ public sealed class Browser : IAsyncDisposable
 
     private void Record(string what, JsonNode details)
     {
-        if (what == "Network.requestWillBeSent")
+        if (what == "Page.loadEventFired")
+            Interlocked.Increment(ref _loads);
+        else if (what == "Network.requestWillBeSent")
             Requests.Enqueue((string)details["request"]!["url"]!);
         else if (what == "Runtime.exceptionThrown"
             || (what == "Runtime.consoleAPICalled" && (string?)details["type"] == "error")

@@ -51,7 +51,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
     private readonly ServerOption _server = new(isAsked: false);
     private readonly Option<bool> _page = new("--page")
     {
-        Description = "Serve a live dashboard of the runs until Ctrl-C, and print its address.",
+        Description = "Serve a live dashboard of the runs, and print its address. In a terminal, it stays until Ctrl-C.",
     };
     private readonly Displays _displays = new();
 
@@ -215,7 +215,8 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         var page = await PageServer.StartAsync(Directory.CreateDirectory(directory).FullName, port: 0, cancellation);
         var command = $"starling page {terminal.Error.QuotePath(directory)}";
         var address = new DashboardAddress(page.Url, page.Owner, terminal.IsErrorInteractive);
-        terminal.Error.WriteVerbatim($"page: {address.Text} (until Ctrl-C; reopen it with `{command}`)");
+        var end = terminal.IsInteractive ? "Ctrl-C" : "the last run ends";
+        terminal.Error.WriteVerbatim($"page: {address.Text} (until {end}; reopen it with `{command}`)");
         address.WriteTokenFile(terminal.Error);
         return page;
     }

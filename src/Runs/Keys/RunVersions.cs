@@ -21,9 +21,10 @@ internal static class RunVersions
         if (ListDifferences(inputs).Count == 0)
             return [[.. runs]];
 
-        // A named file may belong to a seed, as a pretrained model does. It makes a version only if one seed has two of them.
+        // A named file may belong to a seed, as a pretrained model does. It makes a version if one seed has two, or if it is the data.
         var ofSeeds = inputs.GroupBy(run => run.Seed).ToDictionary(same => same.Key, same => ListDifferences([.. same]));
         var ambiguous = ofSeeds.Values.SelectMany(found => found).Select(input => input.Name).ToHashSet();
+        ambiguous.UnionWith(inputs[0].ListDataFiles());
 
         // The seeds that have several versions establish them, and the other runs join the one that they resemble most.
         var order = Enumerable.Range(0, runs.Count)

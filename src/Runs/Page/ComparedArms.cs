@@ -26,6 +26,9 @@ internal sealed record ComparedArms(
     /// <summary>The figure of a study that is not a sweep, as an SVG file, or null.</summary>
     public string? Figure { get; init; }
 
+    /// <summary>The arm and setting of each run.</summary>
+    internal IReadOnlyDictionary<string, string> NamesByFolder { get; private init; } = new Dictionary<string, string>();
+
     /// <summary>Compares runs, those that differ by their seed alone as one arm.</summary>
     /// <param name="runs">The runs, those of the baseline first.</param>
     /// <param name="view">The choices of the dashboard's menus. If one does not fit the runs, a note says so.</param>
@@ -42,7 +45,7 @@ internal sealed record ComparedArms(
         }
         catch (InputException e) when (view is not null)
         {
-            compared = FromTable(new ComparisonView().Compare(arms, [.. e.Faults, .. notes]));
+            compared = FromTable(new ComparisonView { Names = view.Names }.Compare(arms, [.. e.Faults, .. notes]));
         }
 
         return compared.AddMenus(arms);
@@ -61,7 +64,17 @@ internal sealed record ComparedArms(
         {
             Measure = table.Results[0].Row.Measure.Name,
             Costs = [.. ListCosts(table.Results)],
+            NamesByFolder = NameRuns(table),
         };
+    }
+
+    /// <summary>Returns the arm and setting of each run in a table, by its directory.</summary>
+    public static Dictionary<string, string> NameRuns(IStudyTable table)
+    {
+        var names = from arm in table.Results.Select(result => result.Arm)
+                    from run in arm.Runs
+                    select (run.Folder, Name: arm.Setting.Without(arm.UnusedKeys).Qualify(arm.Name));
+        return names.DistinctBy(run => run.Folder).ToDictionary();
     }
 
     private static IEnumerable<string> ListCosts(IReadOnlyList<ArmResult> results)
@@ -110,13 +123,17 @@ internal sealed record ComparedArms(
 /// <param name="Baseline">The baseline of a sweep or study.</param>
 internal sealed record ComparisonView(string? Against = null, string? Measure = null, string? Baseline = null)
 {
+    /// <summary>The names that the list gives the runs, by their directories. They replace those that depend on the selection.</summary>
+    public IReadOnlyDictionary<string, string>? Names { get; init; }
+
     /// <summary>Compares experiments in this way.</summary>
     /// <exception cref="InputException">A choice does not fit them.</exception>
     public IStudyTable Compare(IReadOnlyList<Arm> arms, IReadOnlyList<string> notes)
     {
         var options = new ComparisonOptions { Measure = ParseMeasure() };
+        Arm[] named = [.. arms.Select(arm => arm with { Name = Names?.GetValueOrDefault(arm.Runs[0].Folder) ?? arm.Name })];
         return Against is null
-            ? new StudyTable(new(arms, options), notes)
+            ? new StudyTable(new(named.DistinctBy(arm => arm.Name).Count() == arms.Count ? named : arms, options), notes)
             : new SweepTable(SweepGrouping.Compare(arms, [Against], options with { Baseline = Baseline }), notes);
     }
 

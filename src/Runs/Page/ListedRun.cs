@@ -17,20 +17,40 @@ internal sealed record ListedRun(
     /// <summary>The same for runs that differ by their seed alone. Later versions of the inputs add a dot and a suffix.</summary>
     public string Group { get; init; } = "";
 
-    /// <summary>
-    /// What stands for the whole run: the mean of the evaluations in the last quarter of its rounds, as <c>starling compare</c> has it.
-    /// </summary>
+    /// <summary>Its result, as <c>starling compare</c> scores it.</summary>
     public double? Result { get; init; }
 
     /// <summary>Its best evaluation.</summary>
     public double? Best { get; init; }
 
-    /// <summary>The column of metrics.csv that both are of; empty where nothing was measured.</summary>
-    public string Measure { get; init; } = "";
+    /// <summary>Its last evaluation.</summary>
+    public double? Final { get; init; }
 
-    /// <summary>The accuracies other than <see cref="Measure"/>, by column, each averaged like <see cref="Result"/>.</summary>
+    /// <summary>The name of <see cref="Metric"/>; empty where nothing was measured.</summary>
+    public string Measure => Metric?.OutputName ?? "";
+
+    /// <summary>The measure of its study, or else the default of <c>starling compare</c>.</summary>
+    [JsonIgnore]
+    public Measure? Metric { get; init; }
+
+    /// <summary>The accuracies other than <see cref="Measure"/>, by column, each scored like <see cref="Result"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? OtherResults { get; init; }
+
+    /// <summary>The columns that are exact only in the last round, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Estimated { get; init; }
+
+    /// <summary>The SHA-256 of its final parameters; null until it is complete.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FinalHash { get; init; }
+
+    /// <summary>Its arm and setting in a study or a table, or null.</summary>
+    [JsonIgnore]
+    public string? Arm { get; init; }
+
+    [JsonIgnore]
+    public bool HasEnded => State is "complete" or "diverged";
 
     /// <summary>The id of the study in whose directory it is, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -39,10 +59,6 @@ internal sealed record ListedRun(
     /// <summary>Whether the table of its study is newer than the run, and does not use it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReplaced { get; init; }
-
-    /// <summary>The metric that its study selected, averaged like <see cref="Result"/>, or null.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public double? StudyResult { get; init; }
 
     /// <summary>The last test accuracy, 0 to 1.</summary>
     public double? TestAccuracy { get; init; }
@@ -77,36 +93,26 @@ internal sealed record ListedRun(
     [JsonIgnore]
     public string Experiment { get; init; } = "";
 
-    /// <summary>What it depends on, or null if that is not known yet.</summary>
+    /// <summary>What it depends on, or null if it cannot be read. A server knows only the files of a run that is not complete.</summary>
     [JsonIgnore]
     public RunInputs? Inputs { get; init; }
 
-    /// <summary>Gives the versions of an experiment their own groups. A run with unknown inputs joins the newest version.</summary>
+    /// <summary>The name of its directory, by which runs sort from the oldest to the newest.</summary>
+    [JsonIgnore]
+    public string SortKey => Path.GetFileName(Folder);
+
+    /// <summary>Gives the versions of an experiment their own groups.</summary>
     public static ListedRun[] SeparateVersions(IReadOnlyList<ListedRun> runs)
     {
         var groups = new Dictionary<string, string>();
-        foreach (var same in runs.GroupBy(run => run.Group))
+        foreach (var same in runs.Where(run => run.Inputs is not null).GroupBy(run => run.Group))
         {
-            var known = same.Where(run => run.Inputs is not null).ToArray();
-            var versions = RunVersions.Split(known, run => run.Inputs!, run => Path.GetFileName(run.Folder));
-            if (versions.Count == 1)
-                continue;
-
             // The oldest version keeps its group, so that a new one does not change what the user has selected.
-            var byAge = versions.OrderBy(version => FindOldest(version).Name, StringComparer.Ordinal).ToArray();
-            foreach (var version in byAge.Skip(1))
-            {
-                var members = version == byAge[^1] ? version.Concat(same.Where(run => run.Inputs is null)) : version;
-                var group = $"{same.Key}.{FindOldest(version).Id}";
-                foreach (var run in members)
-                    groups[run.Id] = group;
-            }
+            foreach (var version in SplitVersions(same).Skip(1))
+                version.ForEach(run => groups[run.Id] = $"{same.Key}.{FindOldest(version).Id}");
         }
 
         return [.. runs.Select(run => groups.TryGetValue(run.Id, out var group) ? run with { Group = group } : run)];
-
-        static (string Name, string Id) FindOldest(ListedRun[] version) =>
-            version.Select(run => (Name: Path.GetFileName(run.Folder), run.Id)).MinBy(run => run.Name, StringComparer.Ordinal);
     }
 
     /// <summary>What the files of a run say of it.</summary>
@@ -114,27 +120,30 @@ internal sealed record ListedRun(
     /// <param name="folder">Its directory.</param>
     /// <param name="state">Its state.</param>
     /// <param name="experiment">Its experiment.yaml, as resolved.</param>
-    /// <param name="curves">Its rounds.</param>
-    public static ListedRun From(string id, string folder, string state, string experiment, RunCurves curves)
+    /// <param name="curves">All its rounds.</param>
+    /// <param name="manifest">Its manifest, if it has one.</param>
+    /// <param name="selected">The measure of its study, or null.</param>
+    public static ListedRun From(
+        string id, string folder, string state, string experiment, RunCurves curves, Manifest? manifest = null, Measure? selected = null)
     {
-        var all = Configuration.Of(experiment).ToArray();
-        var keys = all.ToLookup(key => key.Name, key => key.Value);
-        var measure = Studies.Records.Measure.All.FirstOrDefault(measure => measure.Judges(keys["data.source"].FirstOrDefault())
-            && curves.HasValues(measure.Column));
-        var scored = state == "diverged" ? null : measure;
-        var measured = scored is null ? [] : SiteCoverage.SelectComplete(scored, curves.Metrics.Select(one => one.Name), curves.ValuesOf);
         var done = (int)(Last(curves.Round) ?? 0);
+        var run = curves.ToStudyRun(manifest ?? StudyRun.CreateManifest(id, state, experiment, done), experiment);
+        var keys = run.Keys;
+        var measure = ScoredMeasure.Choose([run], selected ?? ScoredMeasure.CountRounds([run]));
         return new(
-            id, folder, keys["name"].FirstOrDefault(""), keys["seed"].FirstOrDefault("0"),
-            keys["algorithm.name"].FirstOrDefault("unknown"), state, done,
-            int.TryParse(keys["rounds"].FirstOrDefault(), CultureInfo.InvariantCulture, out var rounds) ? rounds : done)
+            id, folder, keys.GetValueOrDefault("name", ""), keys.GetValueOrDefault("seed", "0"),
+            keys.GetValueOrDefault("algorithm.name", "unknown"), state, done,
+            int.TryParse(keys.GetValueOrDefault("rounds"), CultureInfo.InvariantCulture, out var rounds) ? rounds : done)
         {
-            Group = Configuration.GroupOf(all),
+            Group = Studies.Records.Arm.GroupOf(run),
             Experiment = experiment,
-            Measure = measure?.Column ?? "",
-            Result = scored is null ? null : AverageLastQuarter(curves, scored),
-            OtherResults = scored is { IsShare: true } ? AverageOtherAccuracies(curves, scored) : null,
-            Best = measured.Length > 0 ? measure!.Best(measured) : null,
+            Metric = measure,
+            Result = Score(run, measure, RunResultKind.Quarter),
+            Best = Score(run, measure?.Metric, RunResultKind.Best),
+            Final = Score(run, measure?.Metric, RunResultKind.Last),
+            OtherResults = ScoreOtherAccuracies(run, measure),
+            Estimated = Estimates.ListColumns(experiment) is [_, ..] estimated ? estimated : null,
+            FinalHash = manifest?.Hashes.Final,
             WallSeconds = Last(curves.WallSeconds) ?? 0,
             TestAccuracy = Last(curves.TestAccuracy),
             TrainLoss = Last(curves.TrainLoss),
@@ -142,27 +151,49 @@ internal sealed record ListedRun(
         };
     }
 
-    /// <summary>Averages a metric over the last quarter of the rounds; null if it has no value there.</summary>
-    public static double? AverageLastQuarter(RunCurves curves, Measure measure)
-    {
-        var start = (1 - StudyRun.Late) * (Last(curves.Round) ?? 0);
-        var column = measure.ChooseColumn(curves.HasValues);
-        double[] values = [.. curves.ValuesOf(column).Where((_, i) => curves.Round[i] > start).OfType<double>()];
-        return values.Length > 0 ? measure.Average(values) : null;
-    }
+    /// <summary>Returns its result in a measure, or null.</summary>
+    public double? FindResult(Measure measure) =>
+        measure == Metric ? Result : OtherResults?.TryGetValue(measure.OutputName, out var other) == true ? other : null;
 
-    private static Dictionary<string, double>? AverageOtherAccuracies(RunCurves curves, Measure shown)
+    private static double? Score(StudyRun run, Measure? measure, RunResultKind kind) => measure is null || run.DivergesIn(measure)
+        ? null
+        : new Scoring(measure, kind, Budget.Rounds, run.Rounds).Score(run)?.Value;
+
+    private static Dictionary<string, double>? ScoreOtherAccuracies(StudyRun run, Measure? shown)
     {
         var results = new Dictionary<string, double>();
-        Measure[] accuracies = [Studies.Records.Measure.Accuracy, Studies.Records.Measure.NodeAccuracy, SiteScores.PersonalAccuracy];
-        foreach (var measure in accuracies)
+        foreach (var measure in ListedRow.Accuracies.Where(measure => measure != shown && run.Has(measure)))
         {
-            if (measure != shown && curves.HasValues(measure.Column) && AverageLastQuarter(curves, measure) is { } result)
+            if (Score(run, measure, RunResultKind.Quarter) is { } result)
                 results[measure.Column] = result;
         }
 
         return results.Count > 0 ? results : null;
     }
+
+    // Returns the oldest version first. A run whose samples are unknown joins the newest version that has its files.
+    private static List<List<ListedRun>> SplitVersions(IEnumerable<ListedRun> runs)
+    {
+        var hasSamples = runs.ToLookup(run => run.Inputs!.Entries.Any(entry => entry.Kind == InputKind.Samples));
+        var versions = SortByAge(RunVersions.Split([.. hasSamples[true]], run => run.Inputs!, run => run.SortKey));
+        foreach (var run in hasSamples[false].OrderBy(run => run.SortKey, StringComparer.Ordinal))
+        {
+            if (versions.FindLast(version => version.Exists(other => !RunVersions.Compare(run.Inputs!, other.Inputs!).Any())) is { } found)
+                found.Add(run);
+            else
+                versions.Add([run]);
+        }
+
+        return SortByAge(versions);
+
+        static List<List<ListedRun>> SortByAge(IEnumerable<IReadOnlyList<ListedRun>> versions) =>
+        [
+            .. versions.Where(version => version.Count > 0).OrderBy(version => FindOldest(version).SortKey, StringComparer.Ordinal)
+                .Select(version => version.ToList()),
+        ];
+    }
+
+    private static ListedRun FindOldest(IEnumerable<ListedRun> runs) => runs.MinBy(run => run.SortKey, StringComparer.Ordinal)!;
 
     private static double? Last(double?[] values) => Array.FindLast(values, value => value is not null);
 }

@@ -19,19 +19,25 @@ internal sealed record ListedStudy(string Id, string Name)
 
     /// <summary>Why its study.json cannot be read, or empty.</summary>
     public string Message { get; init; } = "";
+
+    /// <summary>The arm of each run that study.json lists, by the run's id.</summary>
+    internal IReadOnlyDictionary<string, string> ArmsByRun { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Gives one of its runs the name of its arm, and its setting.</summary>
+    public ListedRun NameRun(ListedRun run)
+    {
+        var name = ArmsByRun.GetValueOrDefault(run.Id, run.Name);
+        var keys = Configuration.Of(run.Experiment).DistinctBy(key => key.Name).ToDictionary();
+        var setting = from key in Varied
+                      let value = keys.GetValueOrDefault(key) ?? keys.GetValueOrDefault($"{key}.kind")
+                      where value is not null
+                      select (key, value);
+        return run with { Study = Id, Name = name, Arm = new Setting(setting.ToDictionary()).Qualify(name) };
+    }
 }
 
 /// <summary>The metric of a study.</summary>
 /// <param name="Name">The value of <c>--measure</c>.</param>
 /// <param name="Column">Its column in metrics.csv.</param>
 /// <param name="IsShare">Whether it is shown in per cent.</param>
-internal sealed record ListedMeasure(string Name, string Column, bool IsShare)
-{
-    /// <summary>Whether the column is averaged geometrically over rounds and seeds, as in the study's table.</summary>
-    public bool IsGeometric => Metric.IsGeometric;
-
-    private Measure Metric => Measure.Parse(Name).Metric;
-
-    /// <inheritdoc cref="ListedRun.AverageLastQuarter"/>
-    public double? Score(RunCurves curves) => ListedRun.AverageLastQuarter(curves, Metric);
-}
+internal sealed record ListedMeasure(string Name, string Column, bool IsShare);

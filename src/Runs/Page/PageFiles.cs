@@ -26,7 +26,7 @@ internal static class PageFiles
     public static string Script => Join(
     [
         "link.js", "requests.js", .. _drawing, "filter.js", "studies.js", "columns.js", "rows.js", "list.js", "comparison.js", "sites.js",
-        "control.js", "runs.js",
+        "control.js", "editor.js", "details.js", "runs.js",
     ]);
 
     /// <summary>The scripts of report.html, each on a new line, in UTF-8: as text, their copies take a megabyte of every run.</summary>

@@ -66,7 +66,7 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
                 <script type="application/json" id="data">
                 """);
             html.Flush();
-            file.Stream.Write(ViewsJson.BytesOf(new ReportData(Runs, ComparedKeys.From(Runs.Select(run => run.Run)), Comparison)));
+            file.Stream.Write(ViewsJson.BytesOf(CreateData()));
             file.Stream.Write("</script>\n<script>"u8);
             file.Stream.Write(script);
             html.Write("</script>\n</body>\n</html>\n");
@@ -75,17 +75,38 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
         file.Commit();
     }
 
+    private ReportData CreateData()
+    {
+        var keys = ComparedKeys.From(Runs.Select(one => one.Run));
+        var rows = ListedRow.Create(Runs.Select(one => one.Run), keys);
+        var complete = rows.ToDictionary(row => row.Key, row => Runs
+            .Where(one => one.Run.State == "complete" && row.Value.Counted.Contains(one.Run.Id))
+            .ToDictionary(one => one.Run.Seed, one => one.Curves));
+
+        // The more runs there are, the fewer points each keeps, so that the file stays small.
+        var means = complete.Where(row => row.Value.Count > 1)
+            .ToDictionary(row => row.Key, row => SeedCurves.From(row.Value, null, Runs.Count));
+        if (complete.Values.ToArray() is [var first, var second])
+            means["difference"] = SeedCurves.From(first, second, Runs.Count);
+        var thinned = Runs.Select(one => one with { Curves = one.Curves.Thin(Math.Clamp(600 / Runs.Count, 30, RunCurves.Stretches)) });
+        return new([.. thinned], keys, rows, means, Comparison);
+    }
+
     private static string Hash(ReadOnlySpan<byte> text) => $"'sha256-{Convert.ToBase64String(SHA256.HashData(text))}'";
 }
 
 /// <summary>What the script of a report reads.</summary>
 /// <param name="Runs">The runs.</param>
 /// <param name="Keys">Their experiments.</param>
+/// <param name="Rows">The name and the counted runs of each group.</param>
+/// <param name="Means">The mean curves of each group with several seeds, and the difference of the groups if there are two.</param>
 /// <param name="Comparison">Which of them is better, or null.</param>
-internal sealed record ReportData(IReadOnlyList<ReportedRun> Runs, ComparedKeys Keys, ComparedArms? Comparison);
+internal sealed record ReportData(
+    IReadOnlyList<ReportedRun> Runs, ComparedKeys Keys, Dictionary<string, ListedRow> Rows, Dictionary<string, SeedCurves> Means,
+    ComparedArms? Comparison);
 
 /// <summary>A run in a report.</summary>
 /// <param name="Run">Its names and state.</param>
-/// <param name="Curves">Its rounds, thinned.</param>
+/// <param name="Curves">Its rounds.</param>
 /// <param name="Views">Its clients, links and times; null where it is one of several.</param>
 internal sealed record ReportedRun(ListedRun Run, RunCurves Curves, RunViews? Views);

@@ -98,9 +98,6 @@ internal sealed record ConfiguredKey(string Name, string Value);
 /// <param name="Own">Of each group of runs that differ by their seed alone, its other keys.</param>
 internal sealed record ComparedKeys(IReadOnlyDictionary<string, string> Common, IReadOnlyDictionary<string, Dictionary<string, string>> Own)
 {
-    /// <summary>What each group outside a study changed, compared with the others of its name. A study has columns for its keys.</summary>
-    public IReadOnlyDictionary<string, string> Changes { get; private init; } = new Dictionary<string, string>();
-
     /// <summary>Compares the experiments of runs.</summary>
     public static ComparedKeys From(IEnumerable<ListedRun> runs)
     {
@@ -108,9 +105,8 @@ internal sealed record ComparedKeys(IReadOnlyDictionary<string, string> Common, 
         var own = readable.DistinctBy(run => run.Group).ToDictionary(run => run.Group, KeysOf);
         if (own.Count == 0)
             return new(new Dictionary<string, string>(), own);
-        string[] single = [.. readable.Where(run => run.Study is null).Select(run => run.Group).Distinct()];
-        var changes = single.Zip(Namesakes.DescribeChanges([.. single.Select(group => own[group])]))
-            .Where(pair => pair.Second is not null).ToDictionary(pair => pair.First, pair => pair.Second!);
+        foreach (var versions in readable.DistinctBy(run => run.Group).GroupBy(run => run.Group.Split('.')[0]))
+            AddVersions([.. versions.Where(run => run.Inputs is not null)], own);
         var common = own.Values.First().Where(key => own.Values.All(keys => keys.GetValueOrDefault(key.Key) == key.Value)).ToDictionary();
         foreach (var keys in own.Values)
         {
@@ -118,7 +114,19 @@ internal sealed record ComparedKeys(IReadOnlyDictionary<string, string> Common, 
                 keys.Remove(key);
         }
 
-        return new(common, own) { Changes = changes };
+        return new(common, own);
+    }
+
+    /// <summary>Returns all keys of a group.</summary>
+    public IReadOnlyDictionary<string, string> ListKeys(string group) => Common.Concat(Own[group]).ToDictionary();
+
+    // Experiments with equal keys differ in an input. The hashes of samples and parameters follow from the first one.
+    private static void AddVersions(ListedRun[] versions, Dictionary<string, Dictionary<string, string>> own)
+    {
+        if (versions.Length < 2 || RunVersions.ListDifferences([.. versions.Select(run => run.Inputs!)]) is not [var input, ..])
+            return;
+        foreach (var run in versions)
+            own[run.Group][$"version of {input.Label}"] = run.Inputs!.FindVersion(input) ?? "unknown";
     }
 
     // Where files go to makes no other experiment.

@@ -56,8 +56,8 @@ internal sealed record RunCurves
     /// <summary>What the experiment asked for beside these, and ε.</summary>
     public IReadOnlyList<MetricCurve> Metrics { get; }
 
-    // All curves, those that are members first.
-    private MetricCurve[] Measured { get; }
+    /// <summary>All curves, with those that are members first.</summary>
+    internal MetricCurve[] Measured { get; }
 
     /// <summary>Memory that the curves take.</summary>
     internal long MemoryBytes => Round.LongLength * BytesOfNumber * (1 + _spent.Count + Measured.Length);
@@ -98,8 +98,7 @@ internal sealed record RunCurves
 
     /// <summary>
     /// Of each stretch of rounds the lowest, the highest and the last value of each curve. The others are null, and rounds without any are
-    /// left out, but for the first and the last. The last values are of the same rounds for runs that were evaluated alike, so that these
-    /// can be averaged.
+    /// left out, but for the first and the last.
     /// </summary>
     /// <param name="stretches">Most of them; each has a power of two of rounds.</param>
     public RunCurves Thin(int stretches = Stretches)
@@ -132,6 +131,10 @@ internal sealed record RunCurves
         static double?[] Join(double?[] first, double?[] second, bool isSum) =>
             isSum && first is [.., var total] ? [.. first, .. second.Select(sum => total + sum)] : [.. first, .. second];
     }
+
+    /// <summary>Returns the run as <c>starling compare</c> scores it. The curves must have all of its rounds.</summary>
+    public StudyRun ToStudyRun(Manifest manifest, string experiment) =>
+        StudyRun.From(manifest, experiment, Measured.ToDictionary(curve => curve.Name, curve => curve.Values), _spent);
 
     public bool HasValues(string column) => Array.Exists(ValuesOf(column), value => value is not null);
 

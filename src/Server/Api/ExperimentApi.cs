@@ -77,11 +77,21 @@ internal static class ExperimentApi
 
     private static IncomingFiles Receive(SubmitBody body, Submissions submissions)
     {
+        var stored = Array.ConvertAll(body.StoredInputs ?? [], input => submissions.ReadInput(input.Experiment, input.Name));
         var announced = body.Files.Select(file => new AnnouncedFile(file.Name, file.Content.Length, SHA256.HashData(file.Content)));
-        var files = submissions.Begin(body.Experiment, [.. announced]);
-        foreach (var file in body.Files.Where(file => file.Content.Length > 0))
-            files.Write(file.Content);
-        return files;
+        var files = submissions.Begin(body.Experiment, [.. announced, .. stored.Select(input => input.File)]);
+        try
+        {
+            var pieces = body.Files.Select(file => file.Content).Concat(stored.SelectMany(input => input.Pieces));
+            foreach (var piece in pieces.Where(piece => piece.Length > 0))
+                files.Write(piece);
+            return files;
+        }
+        catch
+        {
+            files.Dispose();
+            throw;
+        }
     }
 
     private static async Task<RoundView[]> Rounds(string id, ExperimentControl control, CancellationToken cancellation, int from = 1) =>
@@ -150,7 +160,15 @@ internal sealed record SubmitBody([property: JsonRequired] string Experiment, At
     /// <summary>The attachments; none if the key is missing.</summary>
     [JsonIgnore]
     public AttachmentBody[] Files => Attachments ?? [];
+
+    /// <summary>Further files, which the server copies from experiments that it stores.</summary>
+    public StoredInputBody[]? StoredInputs { get; init; }
 }
+
+/// <summary>A file that was attached to an earlier submission.</summary>
+/// <param name="Experiment">The id of that experiment.</param>
+/// <param name="Name">The file's name.</param>
+internal sealed record StoredInputBody([property: JsonRequired] string Experiment, [property: JsonRequired] string Name);
 
 /// <summary>What an experiment would cost.</summary>
 /// <param name="Faults">Why it cannot be run, a sentence each; else empty.</param>

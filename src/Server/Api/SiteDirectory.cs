@@ -21,9 +21,13 @@ internal sealed class SiteDirectory(ExperimentStore store, IGrainFactory grains)
         var records = new SiteRecords(store.Records, id);
         var isActive = store.Status(id).IsActive;
         var areNodes = Runs.Keys.Configuration.IsDecentralised(submission.Resolved);
-        var connected = isActive ? await grains.FindConnected(id, records.ListJoined(), areNodes) : null;
+        var present = isActive
+            ? await grains.FindConnected(id, records.ListJoined(), areNodes)
+            : [.. clients.Except(records.ListUnfinished())];
+        var presence = isActive ? "connected" : "finished";
         var obstacles = records.ListObstacles();
-        return clients.Zip(ReadEvents(id, isActive, clients), (client, events) => Describe(client, events, records, connected))
+        return clients.Zip(ReadEvents(id, isActive, clients))
+            .Select(site => Describe(site.First, site.Second, records, present.Contains(site.First) ? presence : "disconnected"))
             .Select(site => AddObstacle(site, obstacles.GetValueOrDefault(site.Client)))
             .Select(site => site with { Name = site.Name ?? submission.FindSiteName(site.Client) }).ToArray();
     });
@@ -53,17 +57,11 @@ internal sealed class SiteDirectory(ExperimentStore store, IGrainFactory grains)
             LastError = new((site.LastRound ?? 0) + 1, obstacle.Message),
         };
 
-    // There is no set of connected clients once the experiment is over.
-    private static SiteView Describe(int client, SiteEvents events, SiteRecords records, HashSet<int>? connected)
+    private static SiteView Describe(int client, SiteEvents events, SiteRecords records, string connection)
     {
         var site = records.FindSite(client);
-        var connection = connected?.Contains(client) switch
-        {
-            _ when site is null && events.LastRound is null => "never_joined",
-            null => "finished",
-            true => "connected",
-            false => "disconnected",
-        };
+        if (site is null && events.LastRound is null)
+            connection = "never_joined";
         var error = new[] { events.Error, site is null ? null : records.FindError(client) }.MaxBy(one => one?.Round ?? 0);
         var evaluation = events is { Evaluation: { } result, EvaluatedRound: { } round }
             ? new SiteEvaluationView(round, result.Samples, result.Metrics)

@@ -34,7 +34,7 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         }
         catch (InputException e)
         {
-            var faults = HideFolder(e.Faults, files.Folder);
+            string[] faults = [.. e.Faults.Select(files.HideFolder)];
             if (e.HasUnknownName && files.Assemblies.Count > 0)
                 throw new InputException([.. faults, MissingComponent]);
             throw new InputException(faults);
@@ -127,7 +127,7 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         var resolved = setup.File.Text;
         if (isGpuBusy)
             resolved = resolved.Replace("\ndevice: cpu\n", $"\ndevice: \"{device.Device}\"\n", StringComparison.Ordinal);
-        List<string> notes = [.. HideFolder(setup.Notes, files.Folder)];
+        List<string> notes = [.. setup.Notes.Select(files.HideFolder)];
         if (files.PlugIn is null && setup.File.Program is { } program)
             notes.Add($"The submission names no plug-in, so it uses the server's plug-in {OtherProgramException.Describe(program)}.");
         return new(setup, resolved, notes, hasGpuWorkers, isGpuBusy ? null : setup.Kernels.ToString());
@@ -143,10 +143,6 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
 
     private static Experiment Parse(IncomingFiles files, Catalogue catalogue) =>
         ExperimentFile.ParseSubmitted(files.Text, files.Folder, catalogue);
-
-    // Hide the server's paths from the sender.
-    private static string[] HideFolder(IReadOnlyList<string> texts, string folder) =>
-        [.. texts.Select(text => text.Replace(folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))];
 }
 
 /// <summary>A submitted experiment that has passed validation.</summary>

@@ -24,6 +24,7 @@ internal sealed class FederationService(
         if (slot is null || !status.IsActive)
         {
             await finalModel.Finish(hello, status.ToFinished(), responseStream, context.CancellationToken);
+            await MarkFinished(hello);
             return;
         }
 
@@ -52,7 +53,11 @@ internal sealed class FederationService(
             throw new RpcException(end);
         if (session.UnsentEnd is { } finished)
             await finalModel.Finish(hello, finished, responseStream, context.CancellationToken);
+        await MarkFinished(hello);
     }
+
+    private Task MarkFinished(Hello hello) =>
+        Task.Run(() => new SiteRecords(_silo.Store.Records, hello.Experiment).MarkFinished((int)hello.Client));
 
     // An active experiment is unloaded when its statistics are merged or its GPU worker is killed. The client then reconnects.
     private async Task EndIfReloaded(ClientSession session)

@@ -9,7 +9,6 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
     private readonly long _sender = time.GetUtcNow().Ticks;
     private long _requests;
     private StreamAddress? _stream;
-    private bool _hasJoined;
     private long _absentSince = time.GetTimestamp();
     private Pending? _pending;
     private (RemoteRequest Order, Task<RemoteReply> Reply)? _polled;
@@ -20,7 +19,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
     public async Task Attach(StreamAddress stream)
     {
         var old = _stream;
-        (_stream, _hasJoined) = (stream, true);
+        _stream = stream;
         if (old is not null && old != stream)
             await Tell(old, gateway => gateway.Replace(old.Session));
         if (_pending is { } pending)
@@ -37,7 +36,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
     public AwaitedClient? Awaited(int client) => _pending is { Answer.Task.IsCompleted: false } pending
         ? new(
             client,
-            _stream is not null ? Presence.Working : _hasJoined ? Presence.Away : Presence.Missing,
+            _stream is not null ? Presence.Working : Presence.Away,
             pending.SinceUtc + Patience(pending) - time.GetElapsedTime(Since(pending), pending.Since))
         : null;
 

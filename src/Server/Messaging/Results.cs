@@ -110,10 +110,7 @@ internal sealed record AwaitedClient(
 /// <summary>The connection state of an external client.</summary>
 internal enum Presence
 {
-    /// <summary>It has not joined since the silo started tracking it.</summary>
-    Missing,
-
-    /// <summary>It was connected and has disconnected.</summary>
+    /// <summary>It has not joined, or has disconnected.</summary>
     Away,
 
     /// <summary>It is connected and has received its request.</summary>

@@ -62,7 +62,7 @@ internal sealed class Waiting
     {
         Text = preparing.Length > 0
             ? $"Sending the samples to {Names(preparing)}."
-            : $"Round 1 is waiting for {Names(absent)} {Word(Presence.Missing)} for at most {deadlineSeconds} seconds.";
+            : $"Round 1 is waiting for {Names(absent)} {Word(Presence.Away)} for at most {deadlineSeconds} seconds.";
         _isPause = false;
     }
 
@@ -84,10 +84,5 @@ internal sealed class Waiting
         return $"{(clients.Length == 1 ? "client" : "clients")} {names}{more}";
     }
 
-    private static string Word(Presence presence) => presence switch
-    {
-        Presence.Missing => "(not joined)",
-        Presence.Away => "(disconnected)",
-        _ => "(working)",
-    };
+    private static string Word(Presence presence) => presence == Presence.Away ? "(not connected)" : "(working)";
 }

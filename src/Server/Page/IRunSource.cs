@@ -23,6 +23,9 @@ internal interface IRunSource
     /// <exception cref="ApiProblem">There is no such run.</exception>
     Task<PageDetails> Details(string id);
 
+    /// <summary>The report.html of a complete run; null if it has none.</summary>
+    Task<byte[]?> ReadReport(string id);
+
     /// <summary>A run as studies compare it; null where there is none that is over.</summary>
     /// <param name="id">The run's id.</param>
     Task<StudyRun?> Studied(string id);
@@ -43,6 +46,12 @@ internal sealed record RunList(bool Accepts, int Total, IReadOnlyList<ListedRun>
 {
     /// <summary>The experiments of the listed runs.</summary>
     public ComparedKeys Keys { get; } = ComparedKeys.From(Runs);
+
+    /// <summary>The row of each group of listed runs.</summary>
+    public IReadOnlyDictionary<string, ListedRow> Rows => ListedRow.Create(Runs, Keys);
+
+    /// <summary>How many bytes of attachments a submission in JSON can have; 0 if none is accepted.</summary>
+    public long MaxAttachmentBytes { get; init; }
 
     /// <summary>The studies of the listed runs.</summary>
     public IReadOnlyList<ListedStudy> Studies { get; init; } = [];
@@ -67,4 +76,5 @@ internal sealed record PageDetails(IReadOnlyList<RunFinding> Findings, RunViews?
 /// <summary>An experiment file as a server received it.</summary>
 /// <param name="Text">The keys that it sets, as YAML.</param>
 /// <param name="Inputs">The names of the files that were attached.</param>
-internal sealed record SubmittedFile(string Text, IReadOnlyList<string> Inputs);
+/// <param name="PlugIn">The name of the plug-in whose code came with it, or null.</param>
+internal sealed record SubmittedFile(string Text, IReadOnlyList<string> Inputs, string? PlugIn);

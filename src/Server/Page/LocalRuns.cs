@@ -26,7 +26,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden,
     };
 
-    private readonly ConcurrentDictionary<string, (Stamp Stamp, ListedMeasure? Measure, ListedRun View)> _known = new();
+    private readonly ConcurrentDictionary<string, (Stamp Stamp, string Study, ListedRun View)> _known = new();
     private readonly LocalStudies _studies = new(root);
     private readonly CurveCache _curves = new();
 
@@ -37,6 +37,8 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
     public Task<RunList> List(int count, IReadOnlySet<string> others)
     {
         using var listing = _listing.EnterScope();
+        if (!Directory.Exists(root))
+            throw new ApiProblem(ProblemKind.NotFound, $"The directory {root} no longer exists. Runs appear here once it is there again.");
         (string Id, RunFolder Folder)[] all =
         [
             .. Folders().OrderByDescending(folder => Path.GetFileName(folder.Path), StringComparer.Ordinal)
@@ -93,6 +95,12 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         }
     }
 
+    public Task<byte[]?> ReadReport(string id)
+    {
+        var path = Find(id)?.In("report.html");
+        return Task.FromResult(File.Exists(path) ? SharedFile.ReadAllBytes(Checked(path, MaxText)) : null);
+    }
+
     public void Dispose() => _curves.Dispose();
 
     // A study selects many runs at once, and searching the whole directory for each would take seconds.
@@ -113,14 +121,14 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
     private ListedRun View(string id, RunFolder folder, ListedStudy? study)
     {
         var stamp = Stamp.From(folder);
-        if (_known.TryGetValue(id, out var known) && known.Stamp == stamp && known.View.Study == study?.Id
-            && known.Measure == study?.Measure)
-        {
-            return known.View;
-        }
 
-        var view = Read(folder, id, stamp.Changed, study?.Measure) with { Study = study?.Id };
-        _known[id] = (stamp, study?.Measure, view);
+        // study.json changes as the study goes on, which must not make all of its runs be read again.
+        var studied = $"{study?.Id} {study?.Measure} {study?.ArmsByRun.GetValueOrDefault(id)} {string.Join(' ', study?.Varied ?? [])}";
+        if (_known.TryGetValue(id, out var known) && known.Stamp == stamp && known.Study == studied)
+            return known.View;
+        var view = Read(folder, id, stamp.Changed, study?.Measure);
+        view = study?.NameRun(view) ?? view;
+        _known[id] = (stamp, studied, view);
         return view;
     }
 
@@ -131,12 +139,11 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         {
             var manifest = Manifest.Read(Checked(folder.Manifest, MaxText));
             var experiment = SharedFile.ReadAllText(Checked(folder.Experiment, MaxText));
-            var curves = Curves(folder);
-            return ListedRun.From(id, place, manifest.Status, experiment, curves) with
+            var selected = measure is null ? null : Measure.Parse(measure.Name);
+            return ListedRun.From(id, place, manifest.Status, experiment, Curves(folder), manifest, selected) with
             {
                 Name = manifest.Name,
                 Inputs = RunInputs.Read(folder, manifest, experiment, MaxHashedBytes),
-                StudyResult = manifest.Status == "diverged" ? null : measure?.Score(curves),
                 StartedAt = StartOf(folder),
                 ChangedAt = $"{changed:O}",
             };

@@ -75,8 +75,12 @@ internal sealed class LocalStudies(string root)
             var study = Read(directory);
             var measure = study.WithMeasure(new()).Measure;
             var isComplete = study.Arms.All(arm => arm.Runs.Count >= study.Seeds.Count);
+            var members = from arm in study.Arms
+                          from run in arm.Runs
+                          select (Id: IdentifyRun(root, Path.GetFullPath(run.Folder, directory)), arm.Name);
             return listed with
             {
+                ArmsByRun = members.DistinctBy(run => run.Id).ToDictionary(),
                 Arms = [.. study.Arms.Select(arm => arm.Name).Distinct()],
                 Varied = study.Varied ?? [],
                 Measure = measure is null ? null : new(measure.Name, measure.Column, measure.Metric.IsShare),

@@ -2,10 +2,8 @@ using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
-using Starling.Runs.Drawings;
 using Starling.Runs.Page;
-using Starling.Runs.Studies.Records;
-using Starling.Runs.Studies.Tables;
+using static Starling.Server.Page.PageComparisons;
 using FromQueryAttribute = Microsoft.AspNetCore.Mvc.FromQueryAttribute;
 
 namespace Starling.Server.Page;
@@ -70,12 +68,17 @@ internal static class PageApi
         group.MapGet("/events", Events).WithSummary("Streams the list of all runs as server-sent events, immediately and on every change.")
             .Produces(StatusCodes.Status200OK, contentType: "text/event-stream");
         group.MapGet("/curves", Curves).WithSummary("Returns the curves of several runs, downsampled for a chart.");
-        group.MapGet("/comparison", Comparison).Produces<ComparedArms>().ProducesProblem(StatusCodes.Status400BadRequest)
+        group.MapPost("/means", Means).WithSummary("Returns the mean curves of several groups of runs, by the keys of the request.");
+        group.MapGet("/comparison", ComparisonOfQuery).Produces<ComparedArms>().ProducesProblem(StatusCodes.Status400BadRequest)
             .WithSummary("Compares several experiments, as `starling compare` does. The first run=ID identifies the baseline.");
-        group.MapGet("/comparison/figure.{format}", Figure).ProducesProblem(StatusCodes.Status400BadRequest)
+        group.MapPost("/comparison", Comparison).WithSummary("Like GET, for more runs than fit into an address.");
+        group.MapGet("/comparison/figure.{format}", FigureOfQuery).ProducesProblem(StatusCodes.Status400BadRequest)
             .WithSummary("Returns the figure of a comparison, as SVG or PDF. With against=KEY, it is the figure of a sweep.");
+        group.MapPost("/comparison/figure.{format}", Figure).WithSummary("Like GET, for more runs than fit into an address.");
         group.MapGet("/{id}/details", (string id, IRunSource runs) => runs.Details(id))
             .WithSummary("Returns the details of a run, without its curves.").ProducesProblem(StatusCodes.Status404NotFound);
+        group.MapGet("/{id}/report", Report).WithSummary("Downloads the report.html of a complete run.")
+            .Produces(StatusCodes.Status200OK, contentType: "application/octet-stream").ProducesProblem(StatusCodes.Status404NotFound);
         return group;
     }
 
@@ -111,11 +114,13 @@ internal static class PageApi
     /// The curves of several runs by id: <c>?run=ID:ROUND</c> for each, from that round on. Runs that are not there, or have no such round,
     /// are left out.
     /// </summary>
-    private static async Task<Dictionary<string, RunCurves>> Curves([FromQuery] string[] run, IRunSource runs)
+    private static async Task<Dictionary<string, RunCurves>> Curves(
+        [FromQuery] string[] run, IRunSource runs, CancellationToken cancellation)
     {
         var found = new Dictionary<string, RunCurves>();
         foreach (var (id, from) in run.Distinct().Select(Wanted))
         {
+            cancellation.ThrowIfCancellationRequested();
             if (await runs.Curves(id, from) is { Round.Length: > 0 } curves)
                 found[id] = curves.Thin();
         }
@@ -128,47 +133,10 @@ internal static class PageApi
                 : throw new InputException("run: use the form run=ID:ROUND, where ROUND is the first round to return.");
     }
 
-    private static async Task<ComparedArms> Comparison(
-        [FromQuery] string[] run, string? against, string? measure, string? baseline, string? study, IRunSource runs)
-    {
-        var view = new ComparisonView(against, measure, baseline);
-        if (study is null)
-            return ComparedArms.From(await Studied(run, runs), view);
-        var table = runs.CompareStudy(study, view.ToStudyOptions());
-        var compared = ComparedArms.FromStudy(table);
-        return compared with { Notes = [.. runs.ListWarnings(study, table), .. compared.Notes] };
-    }
-
-    private static async Task<IResult> Figure(
-        string format, [FromQuery] string[] run, string? against, string? measure, string? baseline, string? study, IRunSource runs)
-    {
-        var view = new ComparisonView(against, measure, baseline);
-        var table = study is null ? CompareRuns(await Studied(run, runs), view) : runs.CompareStudy(study, view.ToStudyOptions());
-        var figure = table.Figure();
-        return format switch
-        {
-            "svg" => Results.File(Encoding.UTF8.GetBytes(SvgDrawing.ForPrint(figure)), "image/svg+xml", "figure.svg"),
-            "pdf" => Results.File(PdfDrawing.Write(figure), "application/pdf", "figure.pdf"),
-            _ => throw new InputException($"figure.{format}: this format is unknown; use figure.svg or figure.pdf."),
-        };
-    }
-
-    private static IStudyTable CompareRuns(List<StudyRun> runs, ComparisonView view) =>
-        Arm.GroupRuns(runs, out var notes) is { Count: > 0 } arms
-            ? view.Compare(arms, notes)
-            : throw new InputException("run: none of these runs has ended; give the ids of complete runs, as in run=ID&run=ID.");
-
-    private static async Task<List<StudyRun>> Studied(string[] ids, IRunSource runs)
-    {
-        var found = new List<StudyRun>();
-        foreach (var id in ids.Distinct())
-        {
-            if (await runs.Studied(id) is { } studied)
-                found.Add(studied);
-        }
-
-        return found;
-    }
+    // A report from the directory may have any content, so it must not open as a page of this origin, which has the token.
+    private static async Task<IResult> Report(string id, IRunSource runs) => await runs.ReadReport(id) is { } report
+        ? Results.File(report, "application/octet-stream", "report.html")
+        : throw new ApiProblem(ProblemKind.NotFound, "This run has no report.html; write it with `starling report RUN`.");
 
     private static Task Send(HttpContext http, string type, string content)
     {

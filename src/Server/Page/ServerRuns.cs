@@ -7,7 +7,8 @@ using Starling.Runs.Studies.Tables;
 namespace Starling.Server.Page;
 
 /// <summary>The experiments of this server as the page shows them.</summary>
-internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDisposable
+internal sealed class ServerRuns(ExperimentControl control, ServerOptions options, IHostApplicationLifetime lifetime)
+    : IRunSource, IDisposable
 {
     private readonly ConcurrentDictionary<string, (ExperimentStatus Status, int Done, ListedRun Run)> _listed = new();
 
@@ -21,7 +22,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         {
             if (!_listed.TryGetValue(info.Id, out var known) || known.Status != info.Status || known.Done != info.RoundsDone)
             {
-                var run = View(info, await Read(info, info.RoundsDone)) with { Inputs = await ReadInputs(info) };
+                var run = View(info, await ReadManifest(info), await Read(info, info.RoundsDone));
                 _listed[info.Id] = known = (info.Status, info.RoundsDone, run);
             }
 
@@ -30,7 +31,11 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
 
         foreach (var deleted in _listed.Keys.Except(ids))
             _listed.TryRemove(deleted, out _);
-        return new(Accepts: true, ids.Length, ListedRun.SeparateVersions(runs));
+        return new(Accepts: true, ids.Length, ListedRun.SeparateVersions(runs))
+        {
+            // Base64 takes four bytes for three.
+            MaxAttachmentBytes = Math.Min(options.MaxAttachmentBytes, options.MaxJsonBytes / 4 * 3),
+        };
     }
 
     public async Task<RunCurves?> Curves(string id, int from)
@@ -48,13 +53,16 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     public IStudyTable CompareStudy(string id, ComparisonOptions options) =>
         throw new InputException("study: a server stores only the runs of a study; open the study's directory with `starling page`.");
 
+    public Task<byte[]?> ReadReport(string id) => control.ReadFile(id, "report.html");
+
     public void Dispose() => _curves.Dispose();
 
-    private static ListedRun View(ExperimentInfo info, RunCurves curves)
+    private static ListedRun View(ExperimentInfo info, Manifest manifest, RunCurves curves)
     {
         var (submission, status) = (info.Submission, info.Status);
-        return ListedRun.From(info.Id, info.Id, status.State, submission.Resolved, curves) with
+        return ListedRun.From(info.Id, info.Id, status.State, submission.Resolved, curves, manifest) with
         {
+            Inputs = RunInputs.Read(new(info.Id), manifest, submission.Resolved),
             Name = submission.Name,
             Algorithm = submission.Algorithm,
             Rounds = submission.Rounds,
@@ -69,7 +77,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     {
         var id = info.Id;
         var known = _curves.Get(id) is { } kept && kept.Round.Length <= done ? kept : RunCurves.None;
-        var next = await control.Rounds(id, known.Round.Length + 1, done - known.Round.Length, CancellationToken.None);
+        var next = await control.Rounds(id, known.Round.Length + 1, done - known.Round.Length, lifetime.ApplicationStopping);
         if (next.Count == 0)
             return known;
         return _curves.Keep(id, known.With(RunCurves.From(
@@ -80,7 +88,9 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     {
         var info = await control.Get(id);
         var text = RunConfiguration.RemoveDefaults(info.Submission.Text);
-        return await ReadDetails(info) with { Submitted = new(text, [.. info.Submission.Inputs.Select(input => input.Name)]) };
+        var archive = info.Submission.ProgramArchive;
+        string[] inputs = [.. info.Submission.Inputs.Select(input => input.Name).Where(name => name != archive)];
+        return await ReadDetails(info) with { Submitted = new(text, inputs, archive is null ? null : info.Submission.ProgramName) };
     }
 
     private async Task<PageDetails> ReadDetails(ExperimentInfo info)
@@ -105,24 +115,28 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         var manifest = await control.ReadManifest(info);
         if (manifest is null && info.Status.Phase != ExperimentPhase.Diverged)
             return null;
-        RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue, CancellationToken.None)).Select(commit => commit.Record)];
+        RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue, lifetime.ApplicationStopping)).Select(commit => commit.Record)];
         return manifest is null
             ? StudyRun.Diverged(id, info.Submission.Resolved, rounds)
             : StudyRun.From(id, manifest, info.Submission.Resolved, rounds);
     }
 
-    private async Task<RunInputs?> ReadInputs(ExperimentInfo info)
+    private async Task<Manifest> ReadManifest(ExperimentInfo info)
     {
         try
         {
-            if (await control.ReadManifest(info) is not { } manifest)
-                return null;
-            return RunInputs.Read(new(info.Id), manifest, info.Submission.Resolved);
+            if (await control.ReadManifest(info) is { } manifest)
+                return manifest;
         }
         catch (Exception e) when (e is StarlingException or ApiProblem or StorageException or NewerVersionException)
         {
             // The list also shows experiments whose files are damaged.
-            return null;
         }
+
+        var files = info.Submission.Inputs.ToDictionary(input => ResolvedFile.SimplifyName(input.Name), input => input.Sha256);
+        return StudyRun.CreateManifest(info.Id, info.Status.State, info.Submission.Resolved, info.RoundsDone) with
+        {
+            Inputs = new() { Files = files },
+        };
     }
 }

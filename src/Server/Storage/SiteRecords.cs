@@ -5,19 +5,25 @@ namespace Starling.Server.Storage;
 /// <summary>The records of an experiment's external clients. The round of each key is a client's id.</summary>
 internal sealed class SiteRecords(IRecordStore records, string id)
 {
-    // The owners of the records. Those of evaluators are empty, so that one query lists them.
-    private const int Joined = 0, Evaluators = 1, Errors = 2, Columns = 3, Statistics = 4, Obstacles = 5;
+    // The owners of the records. Those of evaluators and unfinished clients are empty, so that one query lists them.
+    private const int Joined = 0, Evaluators = 1, Errors = 2, Columns = 3, Statistics = 4, Obstacles = 5, Unfinished = 6;
 
     /// <summary>Records that a client is ready. This replaces what it said on an earlier stream.</summary>
     public void AddSite(int client, JoinedSite site, bool evaluates)
     {
         records.Write(new(id, Table.Site, Joined, client), JsonSerializer.SerializeToUtf8Bytes(site));
         records.Delete(new(id, Table.Site, Obstacles, client));
+        records.Write(new(id, Table.Site, Unfinished, client), []);
         if (evaluates)
             records.Write(new(id, Table.Site, Evaluators, client), []);
         else
             records.Delete(new(id, Table.Site, Evaluators, client));
     }
+
+    /// <summary>Records that a client has been sent the end of the run.</summary>
+    public void MarkFinished(int client) => records.Delete(new(id, Table.Site, Unfinished, client));
+
+    public IReadOnlyList<int> ListUnfinished() => records.Rounds(id, Table.Site, Unfinished);
 
     public IReadOnlyList<int> ListJoined() => records.Rounds(id, Table.Site, Joined);
 

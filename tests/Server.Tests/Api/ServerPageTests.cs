@@ -96,7 +96,7 @@ public sealed class ServerPageTests : IDisposable
         await browser.WaitAsync("document.querySelector('#plan > button')");
         await browser.EvaluateAsync("document.querySelector('#plan > button').click()");
         await browser.WaitAsync($"!chosen.has('{original}') && chosenRuns()[0]?.state === 'complete'");
-        await browser.WaitAsync("/^quickstart\\s+fedavg · 20 clients .* 30 rounds · seed 1$/.test(document.getElementById('title').innerText)");
+        await browser.WaitAsync("/learning_rate 0.05\\s+complete[^]*fedavg · 20 clients .* 30 rounds · seed 1$/.test(document.getElementById('title').innerText)");
 
         var id = (string)(await browser.EvaluateAsync("[...chosen].join()"))!;
         var expected = Undisturbed.FinalHash(File.ReadAllText(file).Replace("learning_rate: 0.2", "learning_rate: 0.05"));

@@ -61,6 +61,11 @@ public sealed class SiteTablePageTests : IDisposable
         Assert.Equal(0, (int?)await browser.EvaluateAsync("document.querySelectorAll('img').length"));
         Assert.DoesNotContain(browser.Errors, error => !error.Contains("401", StringComparison.Ordinal));
         Assert.Empty(await browser.FaultsAsync());
+
+        // Only the sites that were told of the end have finished.
+        await browser.EvaluateAsync("post(`/${chosenRuns()[0].id}/cancel`).then(() => 0)");
+        await Task.WhenAll(first.Next(message => message.Finished is not null), second.Next(message => message.Finished is not null));
+        await browser.WaitAsync("document.querySelector('#sites p').innerText === '2 finished, 1 disconnected'");
     }
 
     private static async Task<FakeClient> JoinWithTestData(FederationHost host, uint id, string token)

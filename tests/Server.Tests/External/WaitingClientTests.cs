@@ -24,7 +24,7 @@ public sealed class WaitingClientTests : IDisposable
         using var call = server.Experiments.Watch(new WatchRequest { Id = id }, RunningServer.Call());
         await clock.WaitUntilOnlyAwaited(id, client: 5);
 
-        Assert.Matches("^Round 1 is waiting for client 5 \\(not joined\\) until .* UTC at the latest; it needs 6 replies\\. Check that `starling join` runs at client 5\\.$", await Message(server, id, "is waiting for"));
+        Assert.Matches("^Round 1 is waiting for client 5 \\(not connected\\) until .* UTC at the latest; it needs 6 replies\\. Check that `starling join` runs at client 5\\.$", await Message(server, id, "is waiting for"));
         clock.Advance(seconds: 1);
         var tooFew = await Message(server, id, "will be retried");
         Assert.StartsWith("Round 1 received 5 replies and will be retried until it has 6. Client 5: It is not connected", tooFew);

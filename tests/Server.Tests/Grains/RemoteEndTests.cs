@@ -137,7 +137,7 @@ public sealed class RemoteEndTests : IDisposable
         var reply = _end.Do(Order());
 
         // It has been away since before the order.
-        Assert.Equal(new(5, Presence.Missing, began.AddSeconds(7)), _end.Awaited(5));
+        Assert.Equal(new(5, Presence.Away, began.AddSeconds(7)), _end.Awaited(5));
         await _end.Attach(_stream);
         Assert.Equal(new(5, Presence.Working, began.AddSeconds(10)), _end.Awaited(5));
         _time.Advance(TimeSpan.FromSeconds(2));

@@ -18,10 +18,10 @@ public sealed class WaitingTests
     [Fact]
     public void TheMissing_AreNamedByWhatIsKnownOfThem()
     {
-        _waiting.For(3, [new(1, Presence.Working, _until), new(4, Presence.Missing, _until.AddSeconds(-5)), new(7, Presence.Missing, _until), new(9, Presence.Away, _until)], 5);
+        _waiting.For(3, [new(1, Presence.Working, _until), new(4, Presence.Away, _until.AddSeconds(-5)), new(7, Presence.Away, _until), new(9, Presence.Away, _until)], 5);
 
         Assert.Equal(
-            "Round 3 is waiting for clients 4, 7 (not joined), client 9 (disconnected), client 1 (working) until 2026-03-01 10:30:15 UTC at the latest; "
+            "Round 3 is waiting for clients 4, 7, 9 (not connected), client 1 (working) until 2026-03-01 10:30:15 UTC at the latest; "
             + "it needs 5 replies.",
             _waiting.Text);
     }
@@ -29,9 +29,9 @@ public sealed class WaitingTests
     [Fact]
     public void OfMany_TheFirstTenAreNamed()
     {
-        _waiting.For(1, [.. Enumerable.Range(0, 25).Select(client => new AwaitedClient(client, Presence.Missing, _until))], 25);
+        _waiting.For(1, [.. Enumerable.Range(0, 25).Select(client => new AwaitedClient(client, Presence.Away, _until))], 25);
 
-        Assert.Contains("for clients 0, 1, 2, 3, 4, 5, 6, 7, 8, 9 and 15 more (not joined) until ", _waiting.Text);
+        Assert.Contains("for clients 0, 1, 2, 3, 4, 5, 6, 7, 8, 9 and 15 more (not connected) until ", _waiting.Text);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class WaitingTests
         _waiting.Begun();
         Assert.Equal("", _waiting.Text);
 
-        _waiting.For(1, [new(0, Presence.Missing, _until)], 1);
+        _waiting.For(1, [new(0, Presence.Away, _until)], 1);
         _waiting.Begun();
         Assert.NotEqual("", _waiting.Text);
         _waiting.Over();

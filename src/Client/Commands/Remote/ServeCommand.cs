@@ -166,7 +166,12 @@ internal sealed class ClusterOption
     public ClusterPlace? Read(ParseResult parsed)
     {
         if (parsed.GetValue(_cluster) is not { } name)
-            return null;
+        {
+            return Array.Find(All, option => parsed.GetResult(option) is { Implicit: false }) is { } unused
+                ? throw new InputException($"{unused.Name}: this option is for a server of a cluster; add --cluster NAME, or remove it.")
+                : null;
+        }
+
         var text = parsed.GetValue(_advertise);
         return IPAddress.TryParse(text, out var address)
             ? new(name, address, Checked(parsed, _silo), Checked(parsed, _gateway), parsed.GetValue(_authority))

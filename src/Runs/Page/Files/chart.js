@@ -37,7 +37,7 @@ class Chart {
   // outer: the figure's width, where somebody has asked for it already: each time costs a layout.
   draw(lines, view, outer = this.figure.clientWidth) {
     const key = JSON.stringify([lines.map(line => [line.id, line.place, line.label, !line.low, !line.smoothed]), AXES[view.x].label, view.isLogX, view.isLogY, dark.matches]);
-    const state = JSON.stringify([key, view, outer, lines.map(line => [line.round.length, line.round.at(-1), line.names])]);
+    const state = JSON.stringify([key, view, outer, lines.map(line => [line.round.length, line.round.at(-1), line.y.at(-1), line.names])]);
     if (this.state === state)
       return;
     [this.state, this.lines, this.view] = [state, lines, view];
@@ -79,7 +79,9 @@ class Chart {
   fit() {
     const { isLogX, isLogY, zoom } = this.view;
     const values = name => this.lines.flatMap((line, i) => line[name] ? this.kept[i].map(at => [line.x[at], line[name][at]]) : []);
-    const x = zoom ?? extent(values("x").map(([x]) => x), isLogX, 0);
+    const whole = extent(values("x").map(([x]) => x), isLogX, 0);
+    // A logarithmic axis cannot start at 0.
+    const x = zoom && isLogX && zoom[0] <= 0 ? [Math.min(whole[0], zoom[1] / 2), zoom[1]] : zoom ?? whole;
     const within = name => values(name).filter(([at]) => at >= x[0] && at <= x[1]).map(([, value]) => value);
     const [low, high] = extent(within("y"), isLogY, 0.05) ?? extent(values("y").map(([, y]) => y), isLogY, 0.05);
     const ends = this.lines.some(line => this.hasBand(line)) ? [...within("low"), ...within("high")] : [];

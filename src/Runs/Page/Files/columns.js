@@ -3,40 +3,52 @@
 
 const LEADING_KEYS = 2; // further keys follow the results, which would otherwise be out of view
 
-// Earlier URLs name columns by these numbers.
-const NAME_COLUMN = { id: "1", name: "experiment", isText: true, read: ({ runs: [run] }) => `${run.name} ${run.algorithm}` };
+const NAME_COLUMN = { id: "1", name: "experiment", isText: true, read: ({ title }) => title };
 const STATE_COLUMN = { id: "2", name: "state", isText: true, read: ({ runs }) => statesOf(runs) };
-const RESULT_ID = "4";
 const ROUNDS_COLUMN = {
   id: "3",
   name: "progress",
-  read: ({ runs: [run] }) => run.state === "unreadable" ? null : run.rounds_done,
-  show: (done, { runs: [run] }) => `${count(done)} of ${count(run.rounds)}`,
+  read: summary => summary.numbers ? findCounted(summary).rounds_done : null,
+  show: (done, summary) => `${count(done)} of ${count(findCounted(summary).rounds)}`,
 };
-const SEEDS_COLUMN = { id: "seeds", name: "seeds", read: ({ scored }) => scored.length || null };
+const SEEDS_COLUMN = { id: "seeds", name: "seeds", read: ({ numbers }) => numbers?.counted.length };
 const LAST_COLUMNS = [
-  { id: "6", name: "final train loss", read: ({ scored }) => averageOver(dropIfDiverged(scored), run => run.train_loss), show: digits },
-  { id: "7", name: "bytes", read: ({ scored }) => averageOver(scored, run => run.bytes), show: bytes },
-  { id: "8", name: "wall time", read: ({ scored }) => averageOver(scored, run => run.wall_seconds), show: duration },
+  { id: "6", name: "final train loss", read: ({ numbers }) => numbers?.is_provisional ? null : numbers?.train_loss, show: digits },
+  { id: "7", name: "bytes", read: ({ numbers }) => numbers?.bytes, show: bytes },
+  { id: "8", name: "wall time", read: ({ numbers }) => numbers?.wall_seconds, show: duration },
   { id: "9", name: "started", read: ({ runs: [run] }) => run.started_at, show: dateText },
-  { id: "seed", name: "seed", read: ({ scored }) => scored.length === 1 ? scored[0].seed : null },
+  { id: "seed", name: "seed", read: summary => summary.numbers?.counted.length === 1 ? findCounted(summary).seed : null },
   { id: "run", name: "run", isText: true, read: ({ runs }) => runs.length === 1 ? runs[0].folder.split("/").at(-1) : null },
 ];
 
-// Returns the columns for some experiments, each given by its runs.
-function listColumns(groups, isValidation) {
-  const firsts = groups.map(group => group.find(run => run.measure) ?? group[0]).filter(run => run.state !== "unreadable");
-  const keys = listKeyColumns(firsts);
-  const results = listMetrics(firsts).map(metric => createResultColumns(metric, isValidation));
-  const [main = [], ...others] = results.map(pair => groups.some(group => group.length > 1) ? pair : pair.slice(0, 1));
-  if (main.length > 0)
-    main[0].id = RESULT_ID;
+function findCounted({ runs, numbers }) {
+  return runs.find(run => run.id === numbers.counted[0]);
+}
 
-  // A tuning run is told apart by a tuned key, too.
-  const leading = keys.splice(0, isValidation ? LEADING_KEYS + 1 : LEADING_KEYS);
+// Returns the columns for some experiments. The state is the last, so that it can stay in view at the right edge.
+function listColumns(summaries, isValidation) {
+  const readable = summaries.filter(summary => summary.numbers);
+  const keys = listKeyColumns(readable.map(({ runs }) => runs[0]));
+  const results = readable.map(({ numbers }) => numbers.results).filter(own => own.length > 0);
+  const isShared = results.length > 0 && results.every(([first]) => first.measure === results[0][0].measure);
+  const title = isShared ? nameResult(results[0][0], isValidation) : "result";
+  const main = createResultColumns("4", title, own => own[0], result => isShared ? "" : nameResult(result, isValidation));
+  const titles = new Map(results.flatMap(own => own.slice(1)).map(result => [result.measure, nameResult(result, isValidation)]));
+  const others = [...titles].map(([name, text]) => createResultColumns(name, text, own => own.find(one => one.measure === name)));
+  const width = readable.some(({ runs }) => runs.length > 1) ? 2 : 1;
+  const best = {
+    id: "5",
+    name: isShared ? `best ${title}` : "best",
+    read: ({ numbers }) => numbers?.results[0]?.best,
+    show: (value, { numbers }) => formatResult(value, numbers.results[0]),
+  };
+
+  // A tuning run is told apart by a tuned key, too. Outside a study, the name already says what differs.
+  const hasSettings = readable.some(({ runs }) => runs[0].study);
+  const leading = keys.splice(0, isValidation ? LEADING_KEYS + 1 : hasSettings ? LEADING_KEYS : 0);
   return [
-    NAME_COLUMN, ...leading, ...main, STATE_COLUMN, ROUNDS_COLUMN, SEEDS_COLUMN, ...keys, ...others.flat(),
-    createBestColumn(firsts, isValidation), ...LAST_COLUMNS,
+    NAME_COLUMN, ...leading, ...main.slice(0, width), ROUNDS_COLUMN, SEEDS_COLUMN, ...keys, ...others.flatMap(pair => pair.slice(0, width)),
+    best, ...LAST_COLUMNS, STATE_COLUMN,
   ];
 }
 
@@ -53,90 +65,38 @@ function listKeyColumns(firsts) {
     name: (byName.get(shortenKey(key)).length === 1 ? shortenKey(key) : key).replaceAll("_", " "),
     title: key,
     isText: true,
-    read: ({ scored: [run] }) => run && keyOf(run, key),
+    read: ({ numbers, runs }) => numbers && keyOf(runs[0], key),
   }));
 }
 
-// The metric that a study selected comes before the default ones.
-function listMetrics(firsts) {
-  const metrics = new Map();
-  for (const run of firsts) {
-    const selected = studies.get(run.study)?.measure;
-    if (selected)
-      metrics.set(selected.column, { isShare: selected.is_share, isGeometric: selected.is_geometric });
-    if (run.measure)
-      metrics.set(run.measure, { isShare: !resultKind(run).isLoss });
-    for (const name of Object.keys(run.other_results ?? {}))
-      metrics.set(name, { isShare: true });
-  }
-
-  return [...metrics].map(([name, scale]) => ({ name, ...scale }));
+function nameResult({ title }, isValidation) {
+  return isValidation ? title.replace(/^test /, "validation ") : title;
 }
 
-function readResult(run, metric) {
-  if (metric === run.measure)
-    return run.result;
-  return metric === studies.get(run.study)?.measure?.column ? run.study_result : run.other_results?.[metric];
-}
-
-function nameMetric(metric, isValidation) {
-  return (isValidation ? metric.replace(/^test_/, "validation_") : metric).replaceAll("_", " ");
-}
-
-function createResultColumns({ name, isShare, isGeometric }, isValidation) {
-  const [toScale, fromScale] = isGeometric ? [Math.log, Math.exp] : [Number, Number];
-  const summarise = (scored, statistic, minSeeds) => {
-    const values = dropIfDiverged(scored).map(run => readResult(run, name)).filter(Number.isFinite).map(toScale);
-    // As in a study's table, there is no geometric mean if a seed's result is not positive.
-    return values.length >= minSeeds && values.every(Number.isFinite) ? fromScale(statistic(values)) : null;
-  };
+// choose: returns one of a row's results. describe: returns its name for the cell, if the heading does not have it.
+function createResultColumns(id, name, choose, describe = () => "") {
+  const find = ({ numbers }) => numbers && choose(numbers.results);
   const average = {
-    id: `mean:${name}`,
-    name: nameMetric(name, isValidation),
-    title: `${isGeometric ? "Geometric mean" : "Mean"} over the last quarter of the rounds`,
-    read: ({ scored }) => summarise(scored, mean, 1),
-    show: isShare ? exactShare : digits,
+    id,
+    name,
+    read: summary => find(summary)?.mean,
+    show: (value, summary) => formatResult(value, find(summary)),
+    remark: summary => [describe(find(summary)), summary.numbers.is_provisional && "provisional"].filter(Boolean).join("\n"),
   };
   const spread = {
-    id: `sd:${name}`,
+    id: `sd:${id}`,
     name: "SD",
-    title: `${isGeometric ? "Geometric standard" : "Standard"} deviation of ${name} over the seeds`,
-    read: ({ scored }) => summarise(scored, deviation, 2),
-    show: value => formatDeviation(value, isShare, isGeometric),
+    title: `Standard deviation of the ${name} over the seeds`,
+    read: summary => find(summary)?.deviation,
+    show: (value, summary) => formatDeviation(value, find(summary)),
   };
   return [average, spread];
 }
 
-function formatDeviation(value, isShare, isGeometric) {
-  if (isGeometric)
+function formatDeviation(value, result) {
+  if (result.is_geometric)
     return `×/÷ ${value.toFixed(2)}`;
-  return isShare ? (100 * value).toFixed(2) : String(Number(value.toPrecision(2)));
-}
-
-function createBestColumn(firsts, isValidation) {
-  const metrics = [...new Set(firsts.map(run => run.measure).filter(Boolean))];
-  const findKind = scored => resultKind(scored.find(run => run.measure));
-  return {
-    id: "5",
-    name: metrics.length === 1 ? `best ${nameMetric(metrics[0], isValidation)}` : "best",
-    read: ({ scored }) => {
-      const values = dropIfDiverged(scored).map(run => run.best).filter(Number.isFinite);
-      if (values.length === 0)
-        return null;
-      return findKind(scored).isLoss ? Math.min(...values) : Math.max(...values);
-    },
-    show: (value, { scored }) => findKind(scored).show(value),
-  };
-}
-
-// As in a study's table, an experiment has no result if one of its seeds has diverged.
-function dropIfDiverged(scored) {
-  return scored.some(run => run.state === "diverged") ? [] : scored;
-}
-
-function averageOver(some, read) {
-  const values = some.map(read).filter(Number.isFinite);
-  return values.length > 0 ? mean(values) : null;
+  return result.unit === "share" ? (100 * value).toFixed(2) : formatResult(Number(value.toPrecision(2)), result);
 }
 
 function statesOf(runs) {
@@ -146,7 +106,7 @@ function statesOf(runs) {
 
 function stateOf(run) {
   // While a site is working, the run is not held up.
-  if (run.state === "running" && /^Round \d+ (received|is waiting.*\((not joined|disconnected)\))/.test(run.message ?? ""))
+  if (run.state === "running" && /^Round \d+ (received|is waiting.*\(not connected\))/.test(run.message ?? ""))
     return "waiting";
   // A process that was killed cannot say so: its run stays "running" without news.
   const silence = run.changed_at ? (Date.now() - new Date(run.changed_at)) / 1000 : 0;

@@ -28,11 +28,7 @@ function createControls(groups, { axes = [], measures = [], costs = [], measure,
   const study = findComparedStudy();
   const change = changes => {
     // Earlier choices that do not fit these runs are dropped.
-    if (!sweep && !study)
-      keep({ against: "", baseline: "" });
-    if (measure !== view.measure)
-      keep({ measure: "" });
-    keep(changes);
+    keep({ ...!sweep && !study ? { against: "", baseline: "" } : {}, ...measure !== view.measure ? { measure: "" } : {}, ...changes });
     update();
   };
   const controls = element("div", "", { class: "controls" });
@@ -62,14 +58,14 @@ function createBaselineMenu(groups, sweep, change) {
   const named = sweep?.baselines ?? findComparedStudy()?.arms;
   if (named)
     return menuOf("baseline", "Baseline", pairTexts(named), sweep?.baseline || view.baseline || named[0], baseline => change({ baseline }));
-  const names = armNames(groups.map(([run]) => run));
+  const names = groups.map(([run]) => nameArm(run));
   return menuOf("baseline", "Baseline", [...names.entries()], 0, i => change({ base: groups[i][0].group }));
 }
 
 function createSaveButton(format) {
   const button = element("button", format.toUpperCase(), { type: "button", "aria-label": `Save the figure as ${format.toUpperCase()}` });
   const save = async () => {
-    const reply = await ask(`/comparison/figure.${format}?${comparisonQuery()}`);
+    const reply = await post(`/comparison/figure.${format}`, createComparisonBody());
     const file = await reply.blob();
     give(`${verdict.answer?.sweep ? "sweep" : "figure"}.${format}`, file, file.type);
   };
@@ -77,42 +73,45 @@ function createSaveButton(format) {
   return button;
 }
 
-// The study or the selected runs that have ended, and the choices of the menus. Empty if there is nothing to compare.
-function comparisonQuery() {
-  const study = findComparedStudy();
+// The study or the selected runs that have ended, and the choices of the menus.
+function createComparisonBody() {
   const ended = chosenRuns().filter(run => ["complete", "diverged"].includes(run.state));
-  const subjects = study ? [["study", study.id]] : ended.map(run => ["run", run.id]);
-  const choices = { against: view.against, measure: view.measure || findCommonStudy(ended)?.measure?.name, baseline: view.baseline };
-  const made = Object.entries(choices).filter(([, value]) => value);
-  return subjects.length === 0 ? "" : new URLSearchParams([...subjects, ...made]).toString();
+  return {
+    study: findComparedStudy()?.id,
+    runs: ended.map(run => run.id),
+    names: Object.fromEntries(ended.map(run => [run.id, nameArm(run)])),
+    against: view.against || undefined,
+    measure: view.measure || findCommonStudy(ended)?.measure?.name,
+    baseline: view.baseline || undefined,
+  };
 }
 
-async function fetchComparison(study, query) {
+async function fetchComparison(study, body) {
   if (study?.runs.length === 0)
     return study.message || "The table and figure appear when the study is complete. To compare the runs so far, click Select all.";
-  if (query === "")
+  if (!study && body.runs.length === 0)
     return { arms: [] };
-  const reply = await ask(`/comparison?${query}`);
+  const reply = await post("/comparison", body);
   return reply.json();
 }
 
 // Asks again when other runs are selected or have ended. Meanwhile the previous answer stays, dimmed.
 async function askVerdict() {
   const study = findComparedStudy();
-  const query = comparisonQuery();
+  const body = createComparisonBody();
   const size = arms(chosenRuns()).length;
-  const key = JSON.stringify([size, query, study]);
+  const key = JSON.stringify([size, body, study, chosenRuns().map(run => run.final_hash)]);
   if (verdict.key === key || size < 2 && !study)
     return;
   verdict.key = key;
   compared.setAttribute("aria-busy", true);
-  const answer = await fetchComparison(study, query).catch(fault => fault);
+  const answer = await fetchComparison(study, body).catch(fault => fault);
   if (verdict.key !== key)
     return;
 
   // If the server is unreachable, the next update asks again.
   if (answer instanceof Error)
-    verdict = isAway(answer) ? {} : { key, answer: answer.message };
+    verdict = answer.isAway ? {} : { key, answer: answer.message };
   else
     verdict = { key, answer };
   compared.setAttribute("aria-busy", false);

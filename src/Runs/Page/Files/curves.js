@@ -5,9 +5,10 @@ const SHORT = 4; // times that the longest line is longer than the shortest befo
 const CLIENT_ACCURACIES = ["personal_accuracy", "mean_node_accuracy", "min_node_accuracy", "max_node_accuracy"]; // their charts follow that of the global model
 
 class Curves {
-  // assignPlaces: returns the marks of some curves, or null to give each the next free one.
-  constructor(parent, assignPlaces = () => null) {
+  // assignPlaces: returns the marks of some curves, or null for the usual ones. seedsChanged: called when other means may be needed.
+  constructor(parent, assignPlaces = () => null, seedsChanged = () => {}) {
     this.assignPlaces = assignPlaces;
+    this.seedsChanged = seedsChanged;
     const choice = (type, name, value, text) => {
       const box = element("input", "", { type, name, value });
       box.checked = type === "radio" ? (view[name] || "round") === value : Boolean(view[name]);
@@ -24,6 +25,7 @@ class Curves {
       this.seedsField, element("fieldset", "", {}, element("legend", "Smoothing"), this.smoothing));
     this.whole = element("button", "Reset zoom", { type: "button" });
     this.short = element("button", "Zoom to shortest run", { type: "button" });
+    this.whole.hidden = this.short.hidden = true;
     this.form.append(this.whole, this.short);
     this.lacking = element("p", "", { id: "lacking" });
     this.place = element("div", "", { class: "charts", id: "charts" });
@@ -32,26 +34,29 @@ class Curves {
     parent.append(this.place);
     [this.charts, this.places] = [new Map(), new Map()];
     CHARTS.forEach(kind => this.add(kind));
-    this.hidden = new Set((view.hide || "").split(",").filter(Boolean));
     this.form.addEventListener("submit", event => event.preventDefault());
-    this.form.addEventListener("input", () => this.choose());
+    this.form.addEventListener("input", ({ target }) => this.choose(target));
     this.whole.addEventListener("click", () => this.zoom(null));
     this.short.addEventListener("click", () => this.zoom(this.shortest));
   }
 
   // Differences are formed round by round.
   get axis() {
-    return this.isDifference ? "round" : view.x || "round";
+    return this.isDifference || !Object.hasOwn(AXES, view.x) ? "round" : view.x;
   }
 
-  choose() {
-    const { x, logX, logY, smooth, seeds } = this.form.elements;
-    // A stretch of one axis is none of another.
-    keep({
-      x: x.value === "round" ? "" : x.value, logX: logX.checked ? "1" : "", logY: logY.checked ? "1" : "", smooth: smooth.value === "0" ? "" : smooth.value,
-      seeds: seeds.value === "interval" ? "" : seeds.value, zoom: (view.x || "round") === x.value ? view.zoom : "",
-    });
+  get hidden() {
+    return new Set((view.hide || "").split(",").filter(Boolean));
+  }
+
+  choose({ name, type, value, checked }) {
+    const usual = { x: "round", smooth: "0", seeds: "interval" }[name];
+    // A stretch of one axis is none of another, and other curves have other ids.
+    const outdated = { x: { zoom: "" }, seeds: { zoom: "", hide: "" } }[name];
+    keep({ [name]: value === usual || type === "checkbox" && !checked ? "" : value, ...outdated }, type !== "range");
     this.draw(this.list, this.curves);
+    if (name === "seeds")
+      this.seedsChanged();
   }
 
   zoom(range) {
@@ -60,8 +65,7 @@ class Curves {
   }
 
   hide(id) {
-    this.hidden[this.hidden.has(id) ? "delete" : "add"](id);
-    keep({ hide: [...this.hidden].join(",") });
+    keep({ hide: [...this.hidden.symmetricDifference(new Set([id]))].join(",") });
     this.draw(this.list, this.curves);
   }
 
@@ -77,9 +81,14 @@ class Curves {
     list = list.filter(run => curves.get(run.id)?.round.length > 0);
     const groups = arms(list);
     this.seedsField.hidden = groups.length === list.length;
-    this.seeds.lastChild.disabled = groups.length !== 2;
+    this.seeds.lastChild.disabled = !this.hasDifference(groups);
     const entries = this.entries(groups);
-    const x = this.axis;
+    const [x, hidden] = [this.axis, this.hidden];
+    for (const button of this.form.elements.x) {
+      button.checked = button.value === x;
+      button.disabled = this.isDifference && button.value !== x;
+    }
+
     this.mark(entries);
     this.renameTimeAxis(nameTime(list));
     const timeless = entries.filter(({ runs }) => runs.every(run => curves.get(run.id)[x].every(value => value === null)));
@@ -87,18 +96,23 @@ class Curves {
     const reason = x === "gradients" ? "they were not counted" : timeReason;
     this.lacking.hidden = list.length > 0 && timeless.length === 0;
     this.lacking.textContent = list.length === 0
-      ? this.list.length === 0 ? "No run is selected." : "The selected runs have not completed a round yet."
+      ? this.list.length === 0 ? "No run is selected." : "The selected runs have no completed round."
       : timeless.length === 0 ? "" : `No ${AXES[x].name} (${reason}): ${timeless.map(({ label }) => label).join(", ")}.`;
     this.place.hidden = this.legend.place.hidden = list.length === 0 || timeless.length === entries.length;
+    this.whole.hidden = this.short.hidden = true;
     if (this.place.hidden)
       return;
     this.shown = this.chartsOf(list.map(run => curves.get(run.id)), this.isDifference && groups);
     this.place.classList.toggle("crowded", entries.length > COLOURS);
     const outer = this.shown[0]?.figure.clientWidth;
-    const visible = entries.filter(({ id }) => !this.hidden.has(id));
+    const visible = entries.filter(({ id }) => !hidden.has(id));
     if (visible.length > MAX_BANDS && visible.some(({ runs }) => runs.length > 1))
       this.addRemark(`Bands are drawn for up to ${MAX_BANDS} curves. Hide or deselect some to see them.`);
-    const zoom = view.zoom ? view.zoom.split("_").map(Number) : null;
+    const estimated = [...new Set(list.flatMap(run => run.estimated ?? []))].filter(name => this.shown.some(({ kind }) => kind.name === name));
+    if (estimated.length > 0)
+      this.addRemark(`Estimated before the last round: ${estimated.join(", ").replaceAll("_", " ")}.`);
+    const [from, to] = (view.zoom || "").split("_").map(Number);
+    const zoom = Number.isFinite(to - from) && to > Math.max(0, from) ? [from, to] : null;
     for (const chart of this.shown) {
       const isLogY = Boolean(view.logY && chart.kind.mark !== share && !this.isDifference);
       const lines = visible.map(entry => this.line(entry, chart.kind)).filter(line => line);
@@ -106,7 +120,7 @@ class Curves {
       chart.draw(lines, { x, isLogX: Boolean(view.logX), isLogY, zoom, smoothing: view.smooth }, isLarge ? undefined : outer);
     }
 
-    this.legend.draw(entries.map(entry => ({ ...entry, isHidden: this.hidden.has(entry.id) })), this.shown);
+    this.legend.draw(entries.map(entry => ({ ...entry, isHidden: hidden.has(entry.id) })), this.shown);
     this.offer(visible, x, zoom);
   }
 
@@ -121,41 +135,34 @@ class Curves {
     Object.assign(AXES.simulated_seconds, { name, label: name });
   }
 
-  // What has a line: experiments, or each run.
+  // What has a line: the mean of an experiment's complete seeds, and each other run.
   entries(groups) {
-    const kind = this.seedsField.hidden ? "single" : view.seeds || "interval";
-    this.isDifference = kind === "difference" && groups.length === 2;
-    const names = armNames(groups.map(([run]) => run));
+    const averaged = groups.map(selectAveraged);
+    this.isDifference = view.seeds === "difference" && this.hasDifference(groups);
     if (this.isDifference)
-      return [{ id: "difference", label: `${names[0]} minus ${names[1]}`, runs: groups.flat(), groups }];
-    if (kind === "single") {
-      const all = runNames(groups);
-      return groups.flat().map((run, i) => ({ id: run.id, label: all[i], runs: [run] }));
-    }
-
-    return groups.map((group, i) => ({
-      id: group.length === 1 ? group[0].id : group[0].group, runs: group, kind: kind === "range" ? "range" : "interval",
-      label: group.length === 1 ? names[i] : `${names[i]}, ${seeds(bySeed(group).size)}`,
-    }));
+      return [{ id: "difference", label: `${nameArm(groups[0][0])} minus ${nameArm(groups[1][0])}`, runs: averaged.flat(), kind: "range" }];
+    return groups.flatMap((group, i) => {
+      const runs = view.seeds !== "single" && averaged[i].length > 1 ? averaged[i] : [];
+      const singles = group.filter(run => !runs.includes(run)).map(run => ({ id: run.id, label: nameRun(run, group), runs: [run] }));
+      if (runs.length === 0)
+        return singles;
+      const kind = view.seeds === "range" ? "range" : "interval";
+      return [{ id: runs[0].group, label: `${nameArm(runs[0])}, ${seeds(runs.length)}`, runs, kind }, ...singles];
+    });
   }
 
-  // A curve keeps its mark as long as it is shown.
-  mark(entries) {
-    const ids = new Set(entries.map(({ id }) => id));
-    [...this.places.keys()].filter(id => !ids.has(id)).forEach(id => this.places.delete(id));
-    this.assignPlaces(entries)?.forEach((place, i) => this.places.set(entries[i].id, place));
-    const taken = new Set(this.places.values());
-    for (const entry of entries) {
-      if (!this.places.has(entry.id)) {
-        let free = 0;
-        while (taken.has(free))
-          free++;
-        taken.add(free);
-        this.places.set(entry.id, free);
-      }
+  hasDifference(groups) {
+    return groups.length === 2 && groups.flat().length > 2 && groups.every(group => selectAveraged(group).length > 0);
+  }
 
-      entry.place = this.places.get(entry.id);
-    }
+  // The marks follow the order in which the runs were selected, which the address keeps.
+  mark(entries) {
+    const ranks = new Map([...chosen].map((id, rank) => [id, rank]));
+    const findRank = ({ runs }) => Math.min(...runs.map(run => ranks.get(run.id) ?? ranks.size));
+    const ordered = entries.toSorted((a, b) => findRank(a) - findRank(b));
+    const assigned = this.assignPlaces(entries);
+    entries.forEach((entry, i) => entry.place = assigned?.[i] ?? ordered.indexOf(entry));
+    this.places = new Map(entries.map(({ id, place }) => [id, place]));
   }
 
   // The mark of an experiment that has one line; undefined where each of its seeds has its own.
@@ -163,26 +170,22 @@ class Curves {
     return this.places.get(runs.length === 1 ? runs[0].id : runs[0].group);
   }
 
-  line({ id, place, label, runs, kind, groups }, metric) {
-    const { key, column: name = key } = metric;
-    const x = this.axis;
-    if (groups) {
-      const line = difference(groups, this.curves, name);
-      return line && { id, place, label: `${label}, mean of ${seeds(line.seeds)}`, ...line };
-    }
-
+  line({ id, place, label, runs, kind }, { key, name }) {
     const columns = this.curves.get(runs[0].id);
-    const line = runs.length > 1
-      ? clipInterval(lineOfSeeds(runs, this.curves, key, x, kind), metric, runs.map(run => this.curves.get(run.id)))
-      : { isThin: columns.step > 1, round: columns.round, x: columns[x], y: column(columns, key) };
-    return { id, place, label, ...line, ...view.smooth ? { smoothed: smooth(line, view.smooth / 100) } : {} };
+    const line = kind
+      ? lineOfSeeds(id, name, this.axis, kind)
+      : { isThin: columns.step > 1, round: columns.round, x: columns[this.axis], y: column(columns, key) };
+    if (!line)
+      return null;
+    const smoothed = view.smooth ? { smoothed: smooth(line, view.smooth / 100) } : {};
+    return { id, place, label: this.isDifference ? `${label}, mean of ${seeds(line.seeds)}` : label, ...line, ...smoothed };
   }
 
   // The charts of what was measured in some run, or those of the difference of two experiments.
   chartsOf(all, groups) {
     const kinds = [...CHARTS, ...METRICS.values()].filter(({ key }) => all.some(columns => column(columns, key).some(value => value !== null)));
     const wanted = groups ? kinds.map(kind => ({
-      ...kind, key: `${kind.key}-difference`, column: kind.key, title: `Difference in ${kind.title.toLowerCase()}`,
+      ...kind, key: `${kind.key}-difference`, title: `Difference in ${kind.title.toLowerCase()}`,
       ...kind.mark === share ? { show: value => `${digits(100 * value)}\u00a0points`, mark: value => digits(100 * value) } : {},
     })) : kinds;
     wanted.filter(({ key }) => !this.charts.has(key)).forEach(kind => this.add(kind));

@@ -5,22 +5,21 @@ function isSame(value, wanted) {
   return value !== undefined && (value.toLowerCase() === wanted || wanted !== "" && Number(value) === Number(wanted));
 }
 
-// Whether an experiment, or one of its runs, is what a word asks for.
-function isFound(runs, word) {
+// Whether a run is what a word asks for. A key may be shortened as in the headings.
+function isFound(run, word) {
+  const keys = Object.entries({ ...experiments.common, ...experiments.own[run.group], seed: run.seed, name: run.name });
   const [, key, wanted] = /^([\w.-]+)[=:](.*)$/.exec(word) ?? [];
-  if (key === undefined) {
-    const values = Object.values(experiments.own[runs[0].group] ?? {});
-    return runs.some(run => [run.name, run.algorithm, run.folder, run.submitter ?? "", ...values].some(text => text.toLowerCase().includes(word)));
-  }
-
-  if (["state", "seed", "name", "algorithm"].includes(key))
-    return runs.some(run => run[key].toLowerCase().startsWith(wanted) && (key !== "seed" || run.seed === wanted));
-  return [experiments.own[runs[0].group] ?? {}, experiments.common]
-    .some(keys => Object.entries(keys).some(([name, value]) => (name === key || name.endsWith(`.${key}`)) && isSame(value, wanted)));
+  if (key === undefined)
+    return [nameArm(run), run.folder, run.submitter ?? "", ...keys.map(([, value]) => value)].some(text => text.toLowerCase().includes(word));
+  if (key === "state")
+    return [run.state, stateOf(run)].some(state => state.startsWith(wanted));
+  const isExact = keys.some(([name]) => name === key);
+  const isMeant = name => isExact ? name === key : [name, name.replace(/\.(kind|name|source)$/, "")].some(form => `.${form}`.endsWith(`.${key}`));
+  return keys.some(([name, value]) => isMeant(name) && isSame(value, wanted));
 }
 
 // All words must be found.
 function filterOf(text) {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
-  return runs => words.every(word => isFound(runs, word));
+  return run => words.every(word => isFound(run, word));
 }

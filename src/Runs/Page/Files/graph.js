@@ -7,7 +7,6 @@ const GRAPH_WIDTH = 480;
 const [BEST_COLOUR, WORST_COLOUR, UNSCORED_COLOUR] = ["#fff7ed", "#f97316", "#cbd5e1"]; // dark numbers are legible on all of them
 const CLASS_COLOURS = ["#60a5fa", "#fb923c", "#4ade80", "#f87171", "#c084fc", "#fde047", "#f9a8d4", "#67e8f9", "#b8a07e", "#ffffff"];
 const MAX_CLASSES_LISTED = 20;
-let isColouredByClass = false; // a running experiment is drawn again and again
 
 function graphView(run, { graph, hierarchy, client_table: clientTable }) {
   if (hierarchy)
@@ -27,7 +26,7 @@ function graphView(run, { graph, hierarchy, client_table: clientTable }) {
   return [save, ...controls.length > 0 ? [element("div", "", { class: "controls" }, ...controls)] : [], picture, caption];
 
   function show() {
-    const colouring = isColouredByClass && graph.main_classes ? colourByClass(graph.main_classes) : colourByResult(graph, clientTable);
+    const colouring = view.colour && graph.main_classes ? colourByClass(graph.main_classes) : colourByResult(graph, clientTable);
     const edges = hasCycle ? graph.cycle.graphs[slider.readIndex()] : graph.edges;
     picture.replaceChildren(drawGraph(places, colouring, edges, hasCycle ? graph.cycle.is_directed : graph.is_directed));
     const structure = hasCycle ? describeCycle(graph.cycle) : describeFirstGraph(graph);
@@ -48,9 +47,9 @@ function placeClients({ nodes, placement }, edges) {
 function createColourChoice(show) {
   const options = [element("option", "result", { value: "result" }), element("option", "main class", { value: "class" })];
   const choice = element("select", "", { name: "node-colours" }, ...options);
-  choice.value = isColouredByClass ? "class" : "result";
+  choice.value = view.colour ? "class" : "result";
   choice.addEventListener("change", () => {
-    isColouredByClass = choice.value === "class";
+    keep({ colour: choice.value === "class" ? "class" : "" });
     show();
   });
   return element("label", "Colour by ", {}, choice);
@@ -151,7 +150,7 @@ function drawGraph(places, colouring, edges, isDirected) {
     "aria-label": "The graph; the table of nodes has its numbers", "font-family": "Helvetica, Arial, sans-serif", "font-size": 13, "text-anchor": "middle",
   });
   drawEdges(drawing, points, edges, isDirected);
-  drawNodes(drawing, points, colouring);
+  drawNodes(drawing, points, colouring, findMaxRadius(points, edges));
   colouring.drawLegend(drawing, bottom + 10);
   return drawing;
 }
@@ -168,10 +167,16 @@ function drawEdges(drawing, points, edges, isDirected) {
   }
 }
 
-function drawNodes(drawing, points, colouring) {
-  const isNumbered = points.length <= MOST_NUMBERED;
-  const [numberedRadius, fontSize] = points.length <= MOST_LARGE ? [12, 13] : [7, 8];
-  const r = isNumbered ? numberedRadius : 5;
+// The nodes leave a part of a typical edge uncovered.
+function findMaxRadius(points, edges) {
+  const lengths = edges.map(({ from, to }) => Math.hypot(points[from][0] - points[to][0], points[from][1] - points[to][1]));
+  return round(0.36 * (lengths.sort((a, b) => a - b)[lengths.length >> 1] ?? GRAPH_WIDTH));
+}
+
+function drawNodes(drawing, points, colouring, maxRadius) {
+  const [numberedRadius, fontSize] = points.length <= MOST_LARGE && maxRadius >= 12 ? [12, 13] : [7, 8];
+  const isNumbered = points.length <= MOST_NUMBERED && maxRadius >= numberedRadius;
+  const r = isNumbered ? numberedRadius : Math.max(2, Math.min(5, 0.8 * maxRadius));
   // On a crowded circle, outlines would hide the colours.
   const stroke = points.length <= MAX_PLACED ? SOFT : "none";
   points.forEach(([cx, cy], node) => {

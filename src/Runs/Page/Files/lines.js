@@ -3,7 +3,7 @@
 
 const MAX_EXACT = 500; // rounds of a line that is drawn with all of them
 const METRICS = new Map(); // what experiments asked for beside CHARTS: name of a column → its chart
-METRICS.set("consensus_distance", { key: "consensus_distance", title: "Consensus distance", show: digits, mark: digits });
+METRICS.set("consensus_distance", { key: "consensus_distance", name: "consensus_distance", title: "Consensus distance", show: digits, mark: digits });
 
 // The columns of a run. Its metrics come with their names, and are columns like the others.
 function columnsOf({ metrics, ...columns }) {
@@ -14,7 +14,7 @@ function columnsOf({ metrics, ...columns }) {
     const title = name[0].toUpperCase() + name.slice(1).replaceAll("_", " ");
     // A user's column may be called "step", "bytes" or "constructor", or contain characters that separate ids.
     const key = name in columns || /\W/.test(name) ? `metric:${encodeURIComponent(name)}` : name;
-    METRICS.set(key, { key, title, show: isShare ? exactShare : digits, mark: isShare ? share : digits });
+    METRICS.set(key, { key, name, title, show: isShare ? exactShare : digits, mark: isShare ? share : digits });
     columns[key] = values;
   }
 

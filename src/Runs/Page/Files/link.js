@@ -13,17 +13,20 @@ function takeToken() {
 }
 
 takeToken();
-addEventListener("hashchange", () => takeToken() && keep());
-
 const [linked, ...linkedView] = location.hash.slice(1).split("&");
 const chosen = new Set(linked.split(",").filter(Boolean)); // ids of runs
 const view = Object.fromEntries(new URLSearchParams(linkedView.join("&")));
 let isFollowingStudy = Boolean(view.study) && chosen.size === 0; // the study, not the user, selects the runs
 
-// Changes how runs are shown; an empty value is the usual one.
-function keep(changes = {}) {
+// Back, Forward and a bookmark load the page again, so that an address has only one way to become a view.
+addEventListener("hashchange", () => takeToken() ? keep({}, false) : location.reload());
+
+// Changes how runs are shown; an empty value is the usual one. isStep: whether Back undoes it.
+function keep(changes = {}, isStep = true) {
   Object.assign(view, changes);
   const kept = new URLSearchParams(Object.entries(view).filter(([, value]) => value)).toString();
   const ids = isFollowingStudy ? "" : [...chosen].join(",");
-  history.replaceState(null, "", `#${ids}${kept && `&${kept}`}`);
+  const fragment = `${ids}${kept && `&${kept}`}`;
+  if (fragment !== location.hash.slice(1))
+    history[isStep ? "pushState" : "replaceState"](null, "", `#${fragment}`);
 }

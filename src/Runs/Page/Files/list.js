@@ -1,26 +1,31 @@
 // The list of runs: a row per experiment, which expands to its seeds, and a separate table with the tuning runs of each arm.
 "use strict";
 
-// Of runs that are listed newest first, those that count: one that repeats another's seed is older news.
-function counted(runs) {
-  return [...bySeed(runs.toReversed()).values()];
+// The runs that a row's checkbox selects: one for each seed.
+function selectShown(runs) {
+  return runs.filter(run => experiments.rows[run.group]?.shown.includes(run.id));
 }
 
-function summariseRuns(key, title, runs) {
-  const scored = counted(runs).filter(run => run.state !== "unreadable");
-  return { key, title, runs, scored, selectable: scored };
+// An expanded row has the numbers of its run.
+function summariseRun(run, { results = [] } = {}) {
+  const own = results.map(result => result.measure === run.measure
+    ? { ...result, mean: run.result, deviation: null, best: run.best }
+    : { ...result, mean: run.other_results?.[result.measure], deviation: null, best: null });
+  const numbers = { ...run, results: own, counted: [run.id], is_provisional: !["complete", "diverged"].includes(run.state) };
+  return { key: run.id, title: `seed ${run.seed}`, runs: [run], numbers, selectable: [run], matching: [run] };
 }
 
-function summariseExperiment(runs) {
-  const [{ id, group, name, algorithm, started_at: start }] = runs;
-  const summary = summariseRuns(group || id, name, runs);
-  if (algorithm.toLowerCase() !== name.toLowerCase())
-    summary.remark = algorithm;
-  if (experiments.changes[group])
-    summary.changes = [experiments.changes[group], start && dateText(start)].filter(Boolean).join("\n");
-  if (runs.length > 1)
-    summary.listChildren = () => runs.toSorted((a, b) => a.seed - b.seed).map(run => summariseRuns(run.id, `seed ${run.seed}`, [run]));
-  return summary;
+// matching: those of its runs that the filter finds. The others are neither selected nor cancelled with it.
+function summariseExperiment(runs, matching) {
+  const [{ id, group, name, algorithm, study }] = runs;
+  const numbers = experiments.rows[group];
+  // A study has columns for its settings.
+  const title = study || !numbers ? name : numbers.name;
+  const remark = [...new Set([name, algorithm])].filter(word => word !== title && !title.toLowerCase().split(" ").includes(word.toLowerCase())).join(" · ");
+  const shown = selectShown(matching);
+  const selectable = shown.length > 0 || !numbers ? shown : matching;
+  const listChildren = () => matching.toSorted((a, b) => a.seed - b.seed).map(run => summariseRun(run, numbers));
+  return { key: group || id, title, remark, runs, numbers, selectable, matching, listChildren: runs.length > 1 ? listChildren : null };
 }
 
 // A mean over different candidates would say nothing, so only the expanded rows have numbers.
@@ -31,7 +36,7 @@ function summariseTuning(key, candidates) {
     title: runs[0].name,
     remark: `${count(runs.length)} ${runs.length === 1 ? "run" : "runs"}`,
     runs,
-    scored: [],
+    matching: runs,
     selectable: candidates.flatMap(candidate => candidate.selectable),
     listChildren: sort => sort(candidates.map(candidate => ({ ...candidate, listChildren: null }))),
   };
@@ -50,13 +55,13 @@ class RunList {
   constructor(changed, addActions) {
     const select = (summary, isTicked) => this.selectRow(summary, isTicked);
     this.changed = changed;
-    this.summaries = [];
+    this.groups = [];
     this.main = new RunTable(document.querySelector("#list table"), "sort", select, addActions);
     this.tuning = new RunTable(document.querySelector("#tuning table"), "sortTuning", select, addActions);
     this.filter = document.getElementById("filter");
     this.filter.value = view.filter || "";
     this.filter.addEventListener("input", () => {
-      keep({ filter: this.filter.value });
+      keep({ filter: this.filter.value }, false);
       this.show();
     });
     document.getElementById("all").addEventListener("click", () => this.selectOnly(this.main.summaries));
@@ -66,19 +71,20 @@ class RunList {
   // runs: all that are listed, the newest first.
   take(runs) {
     const inScope = studies.has(view.scope) ? runs.filter(run => run.study === view.scope) : runs;
-    this.summaries = orderExperiments(arms(inScope).map(summariseExperiment));
+    this.groups = arms(inScope);
     this.show();
   }
 
   show() {
     const isWanted = filterOf(this.filter.value);
-    const found = this.summaries.filter(({ runs }) => isWanted(runs));
+    const matches = this.groups.map(runs => [runs, runs.filter(isWanted)]).filter(([, matching]) => matching.length > 0);
+    const found = orderExperiments(matches.map(([runs, matching]) => summariseExperiment(runs, matching)));
     const { tuning = [], main = [] } = Object.groupBy(found, ({ runs }) => runs.every(isTuningRun) ? "tuning" : "main");
-    document.getElementById("none").hidden = found.length > 0 || this.summaries.length === 0;
-    this.main.setContent(main, listColumns(main.map(({ runs }) => runs), false));
+    document.getElementById("none").hidden = found.length > 0 || this.groups.length === 0;
+    this.main.setContent(main, listColumns(main, false));
 
-    const columns = listColumns(tuning.map(({ runs }) => runs), true);
-    const keys = columns.filter(column => column.isText);
+    const columns = listColumns(tuning, true);
+    const keys = columns.filter(column => column.id.startsWith("key:"));
     tuning.sort((a, b) => keys.reduce((order, { read }) => order || compareValues(read(a), read(b)), 0));
     const byArm = Map.groupBy(tuning, ({ runs: [run] }) => JSON.stringify([run.study, run.name]));
     const folded = [...byArm].map(([key, candidates]) => summariseTuning(key, candidates));

@@ -1,10 +1,11 @@
 // report.html: the same curves and views as the page, of data that the file itself holds.
 "use strict";
 
-const { runs: reported, keys, comparison } = JSON.parse(document.getElementById("data").textContent);
+const { runs: reported, keys, rows, means: averaged, comparison } = JSON.parse(document.getElementById("data").textContent);
 const curves = new Map(reported.map(({ run, curves }) => [run.id, columnsOf(curves)]));
 document.getElementById("drawn").hidden = false;
-takeExperiments(keys);
+takeExperiments(keys, rows);
+Object.entries(averaged).forEach(([id, mean]) => means.set(id, mean));
 const charts = new Curves(document.getElementById("curves"));
 const runs = reported.map(({ run }) => run);
 charts.draw(runs, curves);

@@ -7,20 +7,22 @@ const PATIENCE = 60000; // milliseconds for an answer: a connection may have die
 const ALL_RUNS = 1000000000;
 const FIRST_LISTED = view.study && view.study !== "." ? ALL_RUNS : 500; // a linked study may be older than the newest runs
 
-// A token is kept by this tab alone, and never sent but to the address of this page.
+const AWAY = "Starling is not responding, so the data may be out of date. The dashboard reconnects automatically.";
+
+// A token is kept by this tab alone, and never sent but to the address of this page. An error has the reply's status, or else isAway.
 async function request(path, options = {}) {
   const token = sessionStorage.getItem("token");
-  const headers = { ...options.headers, ...token ? { Authorization: `Bearer ${token}` } : {} };
-  const reply = await fetch(`v1/experiments${path}`, { ...options, headers });
-  if (reply.status === 401 || reply.status === 403)
-    signIn.hidden = false;
-  if (!reply.ok && reply.status !== 304) {
-    // What a proxy answers for a server that is away, or of its own accord, is no problem in JSON.
-    const problem = await reply.json().catch(() => null);
-    throw new Error(problem?.detail ?? `Cannot reach Starling: a proxy returned ${`${reply.status} ${reply.statusText}`.trim()}.`);
-  }
+  const headers = new Headers({ ...options.headers, ...token ? { Authorization: `Bearer ${token}` } : {} });
+  const reply = await fetch(`v1/experiments${path}`, { ...options, headers }).catch(() => {
+    throw Object.assign(new Error(AWAY), { isAway: true });
+  });
+  if (reply.ok || reply.status === 304)
+    return reply;
 
-  return reply;
+  // Only a proxy answers without problem details.
+  const problem = await reply.json().catch(() => null);
+  const message = problem?.detail ?? `Cannot reach Starling: a proxy returned ${`${reply.status} ${reply.statusText}`.trim()}.`;
+  throw Object.assign(new Error(message), { status: reply.status, isAway: !problem && reply.status >= 502 });
 }
 
 function post(path, body = {}) {

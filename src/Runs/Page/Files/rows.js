@@ -1,5 +1,5 @@
-// A sortable table of experiments. A row shows a summary: { key, title, runs, scored, selectable, listChildren }. Its numbers are those of
-// the scored runs, and its checkbox selects the selectable ones.
+// A sortable table of experiments. A row shows a summary: { key, title, runs, numbers, selectable, matching, listChildren }. Its
+// checkbox selects the selectable runs, and its buttons act on the matching ones.
 "use strict";
 
 const ROWS_PER_STEP = 30; // at first, and with each step of scrolling
@@ -67,10 +67,12 @@ class RunTable {
     return [...known, ...summaries.filter(summary => values.get(summary) === null)];
   }
 
-  // Only the first experiments and the selected ones have a row. The others get one when the user scrolls to them.
+  // Only the first experiments and the first selected ones have a row. The others get one when the user scrolls to them.
   showRows() {
     this.columns.forEach((column, i) => this.head.cells[i].ariaSort = this.readDirection(column));
-    const visible = this.sortRows(this.summaries).filter(({ runs }, i) => i < this.limit || runs.some(run => chosen.has(run.id)));
+    const sorted = this.sortRows(this.summaries);
+    const selected = sorted.slice(this.limit).filter(({ runs }) => runs.some(run => chosen.has(run.id)));
+    const visible = [...sorted.slice(0, this.limit), ...selected.slice(0, ROWS_PER_STEP)];
     const wanted = visible.flatMap(summary => {
       const children = this.expanded.has(summary.key) ? summary.listChildren?.(some => this.sortRows(some)) ?? [] : [];
       return [this.fillRow(summary, "arm"), ...children.map(child => this.fillRow(child, "seed"))];
@@ -94,10 +96,9 @@ class RunTable {
       this.showRows();
     });
     const name = element("span", "", {}, element("b"), element("small"));
-    const changes = element("div", "", { class: "changes" });
     const label = element("label", "", {}, element("input", "", { type: "checkbox" }), name);
     const cells = this.columns.slice(1).map(({ id, isText }) => element("td", "", { class: isText ? "text" : "", "data-column": id }));
-    return element("tr", "", { class: kind }, element("th", "", { scope: "row" }, opener, label, changes), ...cells);
+    return element("tr", "", { class: kind }, element("th", "", { scope: "row" }, opener, label), ...cells);
   }
 
   fillRow(summary, kind) {
@@ -118,11 +119,12 @@ class RunTable {
 
     const remarks = listRemarks(summary);
     write(row.querySelector("b"), title);
+    // The end of such a name says what differs.
+    row.classList.toggle("wrapped", title.includes(" "));
     write(row.querySelector("small"), remarks.join(" · "));
-    write(row.querySelector(".changes"), summary.changes ?? "");
     row.querySelector("label").title = [title, ...remarks].join(" · ");
     this.columns.slice(1).forEach((column, i) => fillCell(row.cells[i + 1], column, summary));
-    this.addActions(row, runs);
+    this.addActions(row, summary.matching);
     return row;
   }
 
@@ -159,6 +161,7 @@ function fillCell(target, column, summary) {
   const value = column.read(summary) ?? null;
   const show = column.show ?? String;
   write(target, value === null ? "–" : show(value, summary));
+  target.dataset.remark = value !== null && column.remark?.(summary) || "";
   if (column.isText)
     target.title = value ?? "";
   if (column === STATE_COLUMN) {
@@ -170,11 +173,9 @@ function fillCell(target, column, summary) {
 
 // The column with the progress can be out of view, so an unfinished run also has it with its state.
 function showProgress(target, summary) {
-  const unfinished = { runs: summary.runs.filter(run => !["complete", "unreadable"].includes(run.state)) };
-  if (unfinished.runs.length === 1)
-    target.dataset.progress = ROUNDS_COLUMN.show(ROUNDS_COLUMN.read(unfinished), unfinished);
-  else
-    delete target.dataset.progress;
+  const unfinished = summary.runs.filter(run => !["complete", "unreadable"].includes(run.state));
+  if (unfinished.length === 1)
+    target.dataset.remark = `${count(unfinished[0].rounds_done)} of ${count(unfinished[0].rounds)}`;
 }
 
 // Where nothing is new, nothing is laid out again.

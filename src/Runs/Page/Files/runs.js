@@ -3,26 +3,30 @@
 
 const runs = new Map(); // id → run, as the server lists it
 const curves = new Map(); // id → columns of numbers, one entry per round
-const PAUSE = 10000; // milliseconds between two looks at the views of a run that goes on
 const [SHORTEST, LONGEST] = [500, 3000]; // milliseconds between two looks at the list
 const USUAL = 10000; // milliseconds in which a server that has answered before does it again
-const [shown, status, signIn, older, scope] = ["shown", "status", "sign-in", "older", "scope"].map(id => document.getElementById(id));
+const [shown, status, signIn, signOut, older, scope, content] =
+  ["shown", "status", "sign-in", "sign-out", "older", "scope", "content"].map(id => document.getElementById(id));
 const list = new RunList(takeSelection, showActions);
-const charts = new Curves(document.getElementById("curves"), placeByArm);
+const charts = new Curves(document.getElementById("curves"), placeByArm, update);
 const siteTable = new SiteTable(document.getElementById("sites"));
 const firstCurves = first.curves && takeCurves(first.curves).catch(tell);
 let isFetching = false; // curves are on their way
 let [total, listed] = [0, FIRST_LISTED]; // how many runs there are, and how many of the newest are listed
 let look = () => {}; // asks for the list without waiting any longer
 let started = ""; // the id of a run that this page has submitted, until it is listed
-let details = {}; // of which run in which state the views are, their text, and when they were asked for
+const meanRequests = new Map(); // id of a mean → what it was computed from
 
 // The list of runs
 
-function takeList(all) {
+function takeList({ runs: all, keys, rows, studies: listedStudies }) {
   const isFirst = runs.size === 0;
   const ids = new Set(all.map(run => run.id));
-  const whole = new Set(arms([...runs.values()]).filter(group => counted(group).every(run => chosen.has(run.id))).map(([run]) => run.group));
+  const isWhole = group => group.some(run => chosen.has(run.id)) && selectShown(group).every(run => chosen.has(run.id));
+  const whole = new Set(arms([...runs.values()]).filter(isWhole).map(([run]) => run.group));
+  const wasShown = new Set(selectShown([...runs.values()]).map(run => run.id));
+  takeExperiments(keys, rows);
+  takeStudies(listedStudies, all);
   for (const id of [...runs.keys()].filter(id => !ids.has(id)))
     [runs, curves, chosen].forEach(kept => kept.delete(id));
   const before = new Map(runs);
@@ -31,9 +35,11 @@ function takeList(all) {
     // A resumed run begins again at its last checkpoint.
     if (run.rounds_done < before.get(run.id)?.rounds_done)
       curves.delete(run.id);
-    // Further seeds of what is ticked belong to it.
-    if (!before.has(run.id) && whole.has(run.group))
+    // Further seeds of what is ticked belong to it, and a repeated seed takes the place of the earlier run.
+    if (whole.has(run.group) && !wasShown.has(run.id) && selectShown([run]).length > 0)
       chosen.add(run.id);
+    else if (whole.has(run.group) && wasShown.has(run.id) && selectShown([run]).length === 0)
+      chosen.delete(run.id);
     runs.set(run.id, run);
   }
 
@@ -41,6 +47,7 @@ function takeList(all) {
     selectAtStart(all);
   selectStartedRun();
   followStudy();
+  keep({}, false);
 
   // The server reads the curves while the browser builds the list.
   update();
@@ -48,7 +55,6 @@ function takeList(all) {
   list.take(all);
 
   older.hidden = total <= runs.size;
-  document.getElementById("content").hidden = false;
   say();
 }
 
@@ -62,11 +68,13 @@ function selectAtStart(all) {
     return;
   }
 
+  if (view.none)
+    return;
   const newest = all.find(run => run.state !== "unreadable");
   view.study = newest?.study;
   isFollowingStudy = Boolean(view.study);
   if (newest)
-    counted(all.filter(run => run.group === newest.group)).forEach(run => chosen.add(run.id));
+    selectShown(all.filter(run => run.group === newest.group)).forEach(run => chosen.add(run.id));
 }
 
 function selectWhenListed(id) {
@@ -91,14 +99,15 @@ function followStudy() {
 
 function takeSelection() {
   isFollowingStudy = false;
-  keep({ study: findWholeStudy(chosen)?.id, baseline: view.against ? view.baseline : "" });
+  const baseline = view.against ? view.baseline : "";
+  keep({ study: findWholeStudy(chosen)?.id, baseline, none: chosen.size === 0 ? "1" : "", zoom: "", hide: "" });
   update();
 }
 
 function changeScope() {
   if (scope.value) {
     isFollowingStudy = true;
-    keep({ study: scope.value, against: "", measure: "", baseline: "", base: "" });
+    Object.assign(view, { study: scope.value, against: "", measure: "", baseline: "", base: "", none: "", zoom: "", hide: "" });
     followStudy();
   }
 
@@ -117,14 +126,9 @@ function say(trouble = "") {
     status.textContent = text;
 }
 
-// A connection that broke, or fell silent.
-function isAway(fault) {
-  return fault instanceof TypeError || fault.name === "TimeoutError";
-}
-
 // Where the server is away, the next look at the list says so.
 function tell(fault) {
-  if (!isAway(fault))
+  if (!fault.isAway)
     say(fault.message);
 }
 
@@ -177,6 +181,35 @@ async function fetchCurves() {
   }
 }
 
+// Brings the mean curves of the chosen runs up to date.
+async function fetchMeans() {
+  const groups = arms(chosenRuns());
+  const averaged = view.seeds === "single" ? [] : groups.map(selectAveraged);
+  const bySeed = some => Object.fromEntries(some.map(run => [run.seed, run.id]));
+  const wanted = view.seeds === "difference" && charts.hasDifference(groups)
+    ? [["difference", { runs: bySeed(averaged[0]), minus: bySeed(averaged[1]) }]]
+    : averaged.filter(some => some.length > 1).map(some => [some[0].group, { runs: bySeed(some) }]);
+  const describe = body => JSON.stringify([body, Object.values({ ...body.minus, ...body.runs }).map(id => runs.get(id)?.final_hash)]);
+  const outdated = wanted.filter(([id, body]) => meanRequests.get(id)?.key !== describe(body));
+  if (outdated.length > 0) {
+    const reply = post("/means", Object.fromEntries(outdated)).then(sent => sent.json());
+    for (const [id, body] of outdated) {
+      means.delete(id);
+      meanRequests.set(id, { key: describe(body), reply });
+    }
+  }
+
+  for (const [id] of wanted) {
+    const { reply } = meanRequests.get(id) ?? {};
+    const found = await reply?.catch(fault => {
+      meanRequests.delete(id);
+      tell(fault);
+    });
+    if (found && meanRequests.get(id)?.reply === reply)
+      means.set(id, found[id]);
+  }
+}
+
 // Waits until the browser has painted what was changed; it paints nothing where nobody looks.
 async function painted() {
   if (!document.hidden)
@@ -194,80 +227,37 @@ async function update() {
   showMessages();
   const isServer = !document.getElementById("submit").hidden;
   siteTable.setRuns(isServer ? chosenRuns() : []);
-  await fetchCurves().catch(tell);
+  await Promise.all([fetchCurves().catch(tell), fetchMeans()]);
   // The choice may be another one by now.
   charts.draw(chosenRuns(), curves);
   list.showMarks(charts.places);
-  showVerdict();
   await painted();
+  showVerdict();
   askVerdict();
-  await showDetails(chosenRuns().filter(run => curves.has(run.id))).catch(fault => {
+  await showDetails(chosenRuns().filter(run => run.state !== "unreadable")).catch(fault => {
     if (!details.text)
       document.getElementById("run").replaceChildren(element("p", fault.message));
     tell(fault);
   });
 }
 
-// One of the chosen runs is shown with its clients, data, links and times.
-async function showDetails(wanted) {
-  const names = runNames(arms(wanted));
-  const key = JSON.stringify([wanted.map(run => run.id), names]);
-  if (shown.dataset.key !== key) {
-    const before = view.run || shown.value;
-    shown.replaceChildren(...wanted.map((run, i) => element("option", names[i], { value: run.id })));
-    shown.value = wanted.some(run => run.id === before) ? before : wanted[0]?.id;
-    shown.dataset.key = key;
-  }
-
-  document.getElementById("details").hidden = wanted.length === 0;
-  document.getElementById("details").classList.toggle("one-run", wanted.length === 1);
-  // The warnings of a single experiment belong above its curves. A comparison has them with its table.
-  const warnings = document.getElementById("warnings");
-  warnings.hidden = arms(wanted).length !== 1 || Boolean(findComparedStudy());
-  const run = runs.get(shown.value);
-  const title = document.getElementById("title");
-  title.hidden = wanted.length !== 1;
-  if (!run)
-    return;
-  write(title.firstChild, run.name);
-  if (details.id !== run.id) {
-    warnings.replaceChildren();
-    write(title.lastChild, "");
-  }
-
-  const before = details.id === run.id ? details : {};
-  const isSame = before.state === run.state;
-  // A run that goes on has new views now and then, and a request that failed is made again.
-  if (isSame && (before.text && run.state !== "running" || Date.now() - before.at < PAUSE))
-    return;
-  details = { id: run.id, state: run.state, text: isSame ? before.text : "", at: Date.now() };
-  const text = await (await ask(`/${run.id}/details`)).text();
-  const place = document.getElementById("run");
-  // Where a table is open or something has the focus, somebody uses it.
-  const isUsed = place.contains(document.activeElement) || place.querySelector("details[open]");
-  if (details.id !== run.id || details.state !== run.state || !curves.has(run.id) || isSame && (text === before.text || isUsed))
-    return;
-  details.text = text;
-  const inputs = before.text ? [...place.querySelectorAll("input[type=range], input:checked")].map(({ name, value }) => [name, value]) : [];
-  const found = JSON.parse(text);
-  write(title.lastChild, found.subtitle ?? "");
-  warnings.replaceChildren(...listFindings(found.findings.filter(({ severity }) => severity !== "advice")));
-  showRun(place, run, found);
-  place.prepend(tilesOf(run, found.views, curves.get(run.id)));
-  place.append(element("section", "", { "aria-labelledby": "configuration-heading" },
-    element("h2", "Configuration", { id: "configuration-heading" }), ...configurationOf(found.configuration)));
-  inputs.forEach(([name, value]) => choose(place, name, value));
+function showAccess(isAdmitted) {
+  signIn.hidden = isAdmitted;
+  signOut.hidden = content.hidden = !isAdmitted;
 }
 
-// Chooses again in new views what was chosen in those before.
-function choose(place, name, value) {
-  const input = [...place.querySelectorAll("input")].find(input => input.name === name && (input.type === "range" || input.value === value));
-  if (input?.type === "radio")
-    input.click();
-  else if (input) {
-    input.value = value;
-    input.dispatchEvent(new Event("input"));
-  }
+// Results do not stay on the screen without a valid token, or once their directory is gone.
+function explainListFault(fault) {
+  if (fault.status === 404)
+    content.hidden = true;
+  if (fault.status !== 401 && fault.status !== 403)
+    return fault.name === "TimeoutError" ? AWAY : fault.message;
+  showAccess(false);
+  if (!sessionStorage.getItem("token"))
+    return "Open the address that Starling has printed, or enter a token.";
+  return fault.status === 403
+    ? "This token is not an administrator's. Enter another one."
+    : "This token is not valid. It may be mistyped, expired or revoked, or from before a restart. Enter another one.";
 }
 
 // The list is asked for again and again, while somebody looks. A stream of changes would keep a connection open, of which browsers have six for
@@ -281,20 +271,19 @@ async function follow() {
       const news = reply.status === 304 ? null : await reply.json();
       // What the page opens with is laid out once.
       await firstCurves;
-      signIn.hidden = true;
+      showAccess(true);
       patience = USUAL;
       if (news) {
         document.getElementById("submit").hidden = !news.accepts;
         total = news.total;
-        takeExperiments(news.keys);
-        takeStudies(news.studies, news.runs);
-        takeList(news.runs);
+        maxAttachmentBytes = news.max_attachment_bytes;
+        takeList(news);
         known = reply.headers.get("ETag");
       }
+
+      dispatchEvent(new Event("listed"));
     } catch (fault) {
-      trouble = isAway(fault)
-        ? "Starling is not responding, so the data may be out of date. The dashboard reconnects automatically."
-        : fault.message;
+      trouble = explainListFault(fault);
       patience = Math.min(2 * patience, PATIENCE);
     }
 
@@ -327,8 +316,12 @@ signIn.addEventListener("submit", event => {
   signIn.reset();
   look();
 });
+signOut.addEventListener("click", () => {
+  sessionStorage.removeItem("token");
+  location.reload();
+});
 setInterval(() => {
-  if (document.hidden)
+  if (document.hidden || content.hidden)
     return;
   list.show();
   update();

@@ -3,14 +3,14 @@
 
 const exactShare = value => percent((100 * value).toFixed(2));
 const CHARTS = [
-  { key: "test_accuracy", title: "Test accuracy", show: exactShare, mark: share },
-  { key: "test_loss", title: "Test loss", show: digits, mark: digits, isLoss: true },
-  { key: "train_loss", title: "Training loss", show: digits, mark: digits, isLoss: true },
+  { key: "test_accuracy", name: "test_accuracy", title: "Test accuracy", show: exactShare, mark: share },
+  { key: "test_loss", name: "test_loss", title: "Test loss", show: digits, mark: digits },
+  { key: "train_loss", name: "train_loss", title: "Training loss", show: digits, mark: digits },
 ];
 
-// The chart of what stands for a whole run.
-function resultKind({ measure }) {
-  return measure === "personal_accuracy" ? { title: "Personal accuracy", show: exactShare } : CHARTS.find(({ key }) => key === measure);
+// Formats a result in the unit of its measure.
+function formatResult(value, { unit }) {
+  return ({ share: exactShare, bytes, seconds: duration }[unit] ?? digits)(value);
 }
 
 const AXES = {

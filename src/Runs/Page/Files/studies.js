@@ -10,20 +10,7 @@ function takeStudies(listedStudies, listedRuns) {
   for (const study of listedStudies)
     studies.set(study.id, study);
 
-  experiments.labels.clear();
-  for (const [run] of arms(listedRuns)) {
-    const varied = studies.get(run.study)?.varied.filter(key => readSetting(run, key) !== undefined) ?? [];
-    const setting = varied.map(key => `${shortenKey(key)} ${readSetting(run, key)}`).join(", ");
-    if (isTuningRun(run))
-      experiments.validated.add(run.group);
-    else if (setting)
-      experiments.labels.set(run.group, `${run.name} (${setting})`);
-  }
-}
-
-// A sweep can vary a whole section, which its kind then stands for.
-function readSetting(run, key) {
-  return keyOf(run, key) ?? keyOf(run, `${key}.kind`);
+  listedRuns.filter(isTuningRun).forEach(run => experiments.validated.add(run.group));
 }
 
 // A server does not know the study that submitted a run, so the run's own keys decide.

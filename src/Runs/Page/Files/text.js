@@ -66,6 +66,11 @@ function element(name, text = "", attributes = {}, ...children) {
   return fill(document.createElement(name), text, attributes, children);
 }
 
+// Messages put commands between backticks.
+function markCode(message) {
+  return message.split("`").map((part, i) => i % 2 === 0 ? part : element("code", part));
+}
+
 // An element of a drawing in SVG.
 function shape(name, attributes = {}, text = "", ...children) {
   return fill(document.createElementNS("http://www.w3.org/2000/svg", name), text, attributes, children);

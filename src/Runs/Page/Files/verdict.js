@@ -49,7 +49,7 @@ function verdictOf({ headings, arms }, marks) {
 }
 
 function explanationOf({ notes, caption }) {
-  const list = element("ul", "", { class: "observations" }, ...notes.map(text => element("li", text)));
+  const list = element("ul", "", { class: "observations" }, ...notes.map(text => element("li", "", {}, ...markCode(text))));
   return [...notes.length === 0 ? [] : [list], element("p", caption)];
 }
 
@@ -61,7 +61,7 @@ function tabulateSingleArm({ headings, arms: [{ cells: [name, ...values] }] }) {
 
 function presentComparison(comparison, marks) {
   if (comparison === null || typeof comparison === "string")
-    return [element("p", comparison ?? "Comparing runs …")];
+    return [element("p", "", {}, ...markCode(comparison ?? "Comparing runs …"))];
   const { sweep, figure, arms } = comparison;
   if (sweep)
     return [...sweepOf(sweep), ...explanationOf(comparison)];

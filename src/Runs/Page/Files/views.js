@@ -16,29 +16,8 @@ function hasClientResults({ graph, accuracies }) {
   return Boolean(graph) || accuracies.length > 0;
 }
 
-// What matters first: of a private run ε, of an asynchronous one its time and staleness, and then what every run has.
-function tilesOf(run, views, curves) {
-  const last = key => curves ? column(curves, key).findLast(value => value !== null) : undefined;
-  const [, epsilon, delta] = /^(?:simulated )?epsilon (\S+) with (delta [^\s,]+)/.exec(views?.guarantee ?? "") ?? [];
-  const [staleness, simulated] = [last("staleness_mean"), last("simulated_seconds")];
-  const measure = resultKind(run);
-  // The wall time beside it is real time too.
-  const timeName = hasExternalClients(run) ? "time in rounds" : nameTime([run]);
-  const time = simulated !== undefined ? [[duration(simulated), timeName]] : [];
-  const tiles = [
-    ...epsilon ? [[`ε ${epsilon}`, `with ${delta}${/^simulated|from the seed/.test(views.guarantee) ? "; simulated" : ""}`]] : [],
-    ...staleness !== undefined ? [...time, [digits(staleness), "mean staleness of the latest updates"]] : [],
-    ...run.result !== null && measure ? [[measure.show(run.result), `${measure.title.toLowerCase()}, last quarter`], [measure.show(run.best), "best"]] : [],
-    ...run.state === "diverged" ? [["–", "no result, because it diverged"]] : [],
-    ...Object.entries(run.other_results ?? {}).map(([key, value]) => [exactShare(value), `${key.replaceAll("_", " ")}, last quarter`]),
-    ...staleness === undefined ? time : [],
-    [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "wall time"],
-  ];
-  return element("div", "", { class: "tiles" }, ...tiles.map(([value, name]) => element("div", "", {}, element("b", value), element("span", name))));
-}
-
 function listFindings(findings) {
-  const items = findings.map(({ severity, text }) => element("li", text, { "data-severity": severity }));
+  const items = findings.map(({ severity, text }) => element("li", "", { "data-severity": severity }, ...markCode(text)));
   return items.length === 0 ? [] : [element("ul", "", { class: "observations" }, ...items)];
 }
 

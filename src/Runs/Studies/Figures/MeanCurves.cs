@@ -82,22 +82,16 @@ internal sealed class MeanCurves
         ? result.Comparison.Most
         : result.Comparison.Spent(result.Arm, Budget) ?? 0;
 
-    // Uses the rounds that were evaluated with every seed.
     private MeanPoint[] Average(ArmResult result)
     {
-        var runs = result.Comparison.RunsOf(result.Arm).Where(run => !result.Comparison.HasDiverged(run))
-            .Select(run => run.Curve(Measure, Budget).ToDictionary(point => point.Round)).ToArray();
-        int[] rounds = runs.Length == 0 ? [] : [.. runs[0].Keys.Where(round => runs.All(run => run.ContainsKey(round))).Order()];
-        var step = (rounds.Length + MaxPoints - 1) / MaxPoints;
+        var runs = result.Comparison.RunsOf(result.Arm).Where(run => !result.Comparison.HasDiverged(run)).ToArray();
         var hasBand = HasBands && runs.Length >= MinSeedsOfBand;
         return
         [
-            .. from round in rounds.Where((_, i) => i % step == 0 || i == rounds.Length - 1)
-               let values = Array.ConvertAll(runs, run => run[round].Value)
-               where values.All(Measure.IsOnScale)
-               let mean = Measure.Average(values)
-               let band = hasBand ? StudyFigure.ComputeInterval(Measure, values) : (Low: mean, High: mean)
-               select new MeanPoint(runs.Average(run => run[round].Spent), mean, band.Low, band.High),
+            .. from point in SeedMean.Compute(Measure, Array.ConvertAll(runs, run => run.ReadScores(Measure)), MaxPoints)
+               where runs.All(run => run.Spent(Budget)[point.Index] is not null)
+               let band = hasBand ? StudyFigure.ComputeInterval(Measure, point.Values) : (Low: point.Mean, High: point.Mean)
+               select new MeanPoint(runs.Average(run => run.Spent(Budget)[point.Index]!.Value), point.Mean, band.Low, band.High),
         ];
     }
 

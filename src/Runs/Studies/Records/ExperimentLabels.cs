@@ -19,6 +19,15 @@ internal static class ExperimentLabels
     public static string[] ForArms(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) =>
         LabelByKeys(arms) ?? [.. arms.Select((arm, i) => $"{Label(arm, [Name])} {i + 1}")];
 
+    /// <summary>Like <see cref="ForArms"/>, but with <see cref="AddChanges"/> in place of numbers, which depend on the order.</summary>
+    public static string[] ForRows(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) => LabelByKeys(arms) ?? AddChanges(arms);
+
+    /// <summary>Labels arms by name, and says what each has changed if others have the same name.</summary>
+    public static string[] AddChanges(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) =>
+    [
+        .. arms.Zip(Namesakes.DescribeChanges(arms), (arm, changes) => Label(arm, [Name]) + (changes is null ? "" : $" ({changes})")),
+    ];
+
     /// <summary>Whether <see cref="ForArms"/> has to number these arms.</summary>
     public static bool AreNumbered(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) => LabelByKeys(arms) is null;
 
@@ -29,22 +38,8 @@ internal static class ExperimentLabels
         return [.. runs.Select(run => labels[run])];
     }
 
-    /// <summary>
-    /// Returns the label that a user means, or else the given text. Earlier versions wrote "dfedavg kind ring" for "dfedavg topology ring",
-    /// and scripts may still pass that as a baseline.
-    /// </summary>
-    public static string ResolveLabel(string given, IReadOnlyList<string> labels)
-    {
-        var words = given.Split(' ');
-        var matches = labels.Where(label => IsMeant(label.Split(' '))).ToArray();
-        return matches.Length == 1 ? matches[0] : given;
-
-        bool IsMeant(string[] label) => label.Length == words.Length && label[0] == words[0]
-            && words.Zip(label).All(pair => pair.First == pair.Second || Selectors.Contains(pair.First));
-    }
-
     /// <summary>Returns "alpha" for data.partition.alpha, and "topology" for topology.kind.</summary>
-    public static string ShortenKey(string key) => WithoutSelector(key).Split('.')[^1];
+    public static string ShortenKey(string key) => key.Contains(' ') ? key : WithoutSelector(key).Split('.')[^1];
 
     private static string[]? LabelByKeys(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) => FirstDistinct(
         arms, [Name], [Algorithm], [Name, Algorithm],

@@ -144,7 +144,7 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         while (!Array.TrueForAll([(string)Line(lines, id)["message"]!, plain.Output, json.Output], text => text.Contains("for client 3")));
         await served.RunAsync("cancel", id);
 
-        Assert.Matches(@"for client 3 \(not joined\) until [-0-9 :]+ UTC at the latest; it needs 4 replies\.", (string)Line(lines, id)["message"]!);
+        Assert.Matches(@"for client 3 \(not connected\) until [-0-9 :]+ UTC at the latest; it needs 4 replies\.", (string)Line(lines, id)["message"]!);
         Assert.Equal((ExitCode.Failed, ExitCode.Failed), (await plain.Code, await json.Code));
         Assert.Contains($"waiting: {(string)Line(lines, id)["message"]!}", plain.Output);
         Assert.Equal(["started", "waiting"], Events(json.Output));

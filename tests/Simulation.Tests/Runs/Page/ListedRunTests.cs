@@ -40,6 +40,33 @@ public sealed class ListedRunTests
     }
 
     [Fact]
+    public void AMeanCurve_StartsAtTheFirstEvaluation_AndEndsAtTheLast()
+    {
+        var runs = Enumerable.Range(1, 3).ToDictionary(seed => $"{seed}", seed => RunCurves.From(
+            [.. Enumerable.Range(1, 2000).Select(round => new RoundRecord { Round = round, TrainLoss = round + seed })], false));
+
+        var mean = SeedCurves.From(runs, null, curves: 1);
+
+        var loss = Assert.Single(mean.Metrics);
+        Assert.Equal([1, 2000], [mean.Axes["round"][0], mean.Axes["round"][^1]]);
+        Assert.Equal([3, 2002, 2001, 2003], [loss.Mean[0], loss.Mean[^1], loss.Min[^1], loss.Max[^1]]);
+
+        // t(0.975, 2) = 4.3027, and the standard deviation is 1.
+        Assert.Equal(2002 + (4.3027 / Math.Sqrt(3)), loss.High[^1]!.Value, 1e-4);
+    }
+
+    [Fact]
+    public void AnEstimatedColumn_IsScoredByItsLastRow()
+    {
+        var curves = RunCurves.From([.. Enumerable.Range(1, 8).Select(round => new RoundRecord { Round = round, TrainLoss = round })], false);
+
+        var run = ListedRun.From("id", "folder", "complete", $"{Experiment}\ncorrections: [estimated-loss]\n", curves);
+
+        Assert.Equal([8, 8], [run.Result, run.Best]);
+        Assert.Equal(["train_loss"], run.Estimated);
+    }
+
+    [Fact]
     public void Configuration_BeginsWithWhatItsAuthorChose()
     {
         var configuration = RunConfiguration.From(Experiment);
@@ -62,8 +89,7 @@ public sealed class ListedRunTests
         var keys = ComparedKeys.From(runs);
 
         Assert.Equal(["0.2", "0.4"], runs.Select(run => Assert.Single(keys.Own[run.Group])).Select(key => key.Value));
-        Assert.Equal(["local.learning_rate 0.2", "local.learning_rate 0.4"], runs.Select(run => keys.Changes[run.Group]));
-        Assert.Empty(ComparedKeys.From(runs.Select(run => run with { Study = "study" })).Changes);
+        Assert.Equal(["fedavg learning_rate 0.2", "fedavg learning_rate 0.4"], ListedRow.Create(runs, keys).Values.Select(row => row.Name));
         Assert.Equal("fedavg", keys.Common["algorithm.name"]);
         Assert.DoesNotContain("seed", keys.Common.Keys);
     }
