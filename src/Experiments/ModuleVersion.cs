@@ -14,7 +14,7 @@ internal sealed partial record ModuleVersion(string Sha256)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NamesEnvironment { get; init; }
 
-    /// <summary>Where it was found; see <see cref="ImportedFiles"/>. Null for a run of an earlier version.</summary>
+    /// <summary>Where it was found; see <see cref="ImportedFiles"/>. Null if the run does not record it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 

@@ -7,7 +7,7 @@ namespace Starling.Joining;
 /// <summary>gRPC channels to a server.</summary>
 internal static class ServerChannel
 {
-    // What earlier versions of the server send in one message has no limit.
+    // A server need not limit what it sends in one message.
     private const int MaxMessage = 64 << 20;
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(5);

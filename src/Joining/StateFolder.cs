@@ -8,7 +8,7 @@ namespace Starling.Joining;
 /// round on, and partial downloads. A step is written atomically and flushed to the disk before its reply is sent. An empty file
 /// ROUND.masked tells the last round of which a masked update was given. ROUND-personal.safetensors has the personal tensors after a
 /// round, and the empty file "following" marks an experiment whose end a follower has not seen yet. The empty file
-/// "temporary" marks a folder whose steps and downloads are deleted at the end; those of earlier versions lack it, and are kept.
+/// "temporary" marks a folder whose steps and downloads are deleted at the end. A folder without it is kept.
 /// </summary>
 internal sealed partial class StateFolder : IDisposable
 {

@@ -12,7 +12,7 @@ internal sealed class RunReport(
     private const int RequestedTiles = 4;
 
     /// <summary>Reads what a complete run has left.</summary>
-    /// <exception cref="InputException">It is no complete run, or has no views.json, as those of the first version.</exception>
+    /// <exception cref="InputException">It is no complete run, or has no views.json.</exception>
     public static RunReport Read(string directory, Catalogue? catalogue = null)
     {
         var folder = new RunFolder(Path.GetFullPath(directory));
@@ -58,7 +58,7 @@ internal sealed class RunReport(
 
     private string RenderFindings()
     {
-        // Earlier versions stored the algorithm's remark only with the views.
+        // The algorithm's remark may be stored only with the views.
         var remark = RunFinding.CreateAll(Severities.Misleading, ModelObservations.Unreliable.Name, views.Remark);
         var findings = RunFinding.Sort([.. manifest.ListFindings(), .. remark]);
         return findings.Length == 0 ? "" : Html.Section("Findings", Html.ListFindings(findings));

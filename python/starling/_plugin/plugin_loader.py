@@ -240,7 +240,7 @@ def _make(target: Any, values: Dict[str, Any], filled: Dict[str, Any]) -> Any:
     try:
         return target(**declared, **filled)
     except (TypeError, AttributeError):
-        # Plug-ins for earlier versions may rely on lists for tuples, and on 1 for 1.0.
+        # A plug-in may rely on lists for tuples, and on 1 for 1.0.
         if repr(declared) != repr(given):
             state.restore()
             with suppress(TypeError, AttributeError):

@@ -23,7 +23,7 @@ from .construction import BEFORE_INIT, create_with_options
 EMPTY = inspect.Parameter.empty
 
 FLAGS = ("device_tensors", "feeds_error_back")
-"""Attributes of the base classes whose names an earlier algorithm may have given to its own options."""
+"""Attributes of the base classes whose names an algorithm may give to its own options."""
 
 # The engine's names for the types of options.
 _KINDS: Dict[Any, str] = {bool: "Boolean", int: "Integer", float: "Number", str: "Text"}

@@ -19,7 +19,7 @@ internal sealed record RunFinding(string Severity, string Topic, string Text)
 
     public static RunFinding ForDivergence(string message) => new(Severities.Misleading, Topics.Diverged, message);
 
-    /// <summary>Returns the finding of each stored text. Earlier versions stored only the texts, which count as advice.</summary>
+    /// <summary>Returns the finding of each stored text. A text that is stored without a finding counts as advice.</summary>
     public static RunFinding[] Classify(IEnumerable<string> texts, IReadOnlyList<RunFinding>? known) =>
         [.. texts.Select(text => known?.FirstOrDefault(finding => finding?.Text == text) ?? new(Severities.Advice, Topics.Unknown, text))];
 
@@ -67,6 +67,6 @@ internal static class Topics
     public const string Setup = "setup";
     public const string UnusedModel = "unused_model";
 
-    /// <summary>The topic of an observation that an earlier version recorded.</summary>
+    /// <summary>The topic of an observation that is stored without one.</summary>
     public const string Unknown = "unknown";
 }

@@ -28,7 +28,7 @@ internal sealed class RemoteRunRecord(string folder, RunSetup setup)
 
     public void Delete() => File.Delete(_path);
 
-    // Earlier versions included the hash of a plug-in that the experiment does not use.
+    // The name of an existing record may include the hash of a plug-in that the experiment does not use.
     private static string ChoosePath(string folder, RunSetup setup)
     {
         string[] inputs = [.. setup.File.Inputs.Select(input => input.Hash())];

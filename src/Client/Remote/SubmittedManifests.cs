@@ -28,7 +28,7 @@ internal sealed class SubmittedManifests(Experiment experiment, ResolvedFile fil
 
     public void Remove(string id) => File.Delete(LocateRecord(id));
 
-    /// <summary>Returns the inputs with which a run was submitted, or null if an earlier version submitted it.</summary>
+    /// <summary>Returns the inputs with which a run was submitted, or null if they are not recorded.</summary>
     public RunInputs? ReadInputs(string id) => Read(id) is { } record ? RunInputs.Read(LocateRun(id), record, file.Text) : null;
 
     /// <summary>Returns the directory into which a run is fetched.</summary>

@@ -60,7 +60,7 @@ internal sealed class ParsedGraph(string path, RunOrigin origin)
     /// <summary>Returns the node IDs in the order of the clients.</summary>
     public string[] ListNodes() => ListNodes(origin.Reads(EarlierReading.TextOrder));
 
-    /// <param name="inTextOrder">Whether labels are ignored and names are sorted as text, as in earlier versions.</param>
+    /// <param name="inTextOrder">Whether labels are ignored and names are sorted as text, as a stored run may require.</param>
     public string[] ListNodes(bool inTextOrder)
     {
         var used = Edges.SelectMany(edge => new[] { edge.Source, edge.Target }).Distinct();

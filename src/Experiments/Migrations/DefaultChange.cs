@@ -15,7 +15,7 @@ internal sealed record DefaultChange(string Key, string EarlierValue, string Rel
     public static DefaultChange Backend { get; } =
         new("model.cpu_backend", ResNetModel.Libtorch, "0.2.0", ComputesResNetOnCpu) { IsOmitted = true };
 
-    /// <summary>Version 0.4 shuffled the nodes of some graphs in place of the data, and listed that under <c>corrections</c>.</summary>
+    /// <summary>A stored run may shuffle the nodes of its graph in place of the data. It lists that under <c>corrections</c>.</summary>
     public static DefaultChange Placement { get; } = new(NodePlacement.Key, NodePlacement.Random, Derived, MayHaveShuffledNodes)
     {
         IsOmitted = true,

@@ -1,7 +1,7 @@
 namespace Starling.Experiments.PlugIns;
 
 /// <summary>
-/// The key <c>model.cpu_backend</c> outside an experiment file. Earlier clients would reject it, so external clients are not sent the key,
+/// The key <c>model.cpu_backend</c> outside an experiment file. External clients may reject it, so they are not sent the key,
 /// and follow the server's kernel signature instead.
 /// </summary>
 internal static class BackendSetup

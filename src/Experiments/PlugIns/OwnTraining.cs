@@ -3,7 +3,7 @@ namespace Starling.Experiments.PlugIns;
 /// <summary>What a model that runs its own training loop can be combined with: a task's fit or optimizer, or a starling.Client.</summary>
 internal static class OwnTraining
 {
-    /// <summary>Those of <see cref="ClientAlgorithms"/> that silos before submission version 10 reject.</summary>
+    /// <summary>A part of <see cref="ClientAlgorithms"/>.</summary>
     public static IReadOnlyList<string> LaterAlgorithms { get; } =
         ["diloco", "fedasync", "fedhyper", "dfedavg", "dpsgd", "choco_sgd", "sgp"];
 

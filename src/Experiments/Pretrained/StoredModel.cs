@@ -72,7 +72,7 @@ internal sealed record StoredModel(string Path, ModelDescription Description, De
         }
     }
 
-    // Earlier versions stored no description, but their run directory has what it consists of.
+    // A model file may have no description, but its run directory has what it consists of.
     private static StoredModel? OfRun(string path, Catalogue catalogue)
     {
         var folder = new RunFolder(System.IO.Path.GetDirectoryName(path)!);
@@ -118,7 +118,7 @@ internal enum DescriptionOrigin
     /// <summary>The file contains it.</summary>
     File,
 
-    /// <summary>It was reconstructed from the run directory of an earlier version.</summary>
+    /// <summary>It was reconstructed from the run directory, because the file has none.</summary>
     Run,
 
     /// <summary>The file records little or nothing, so a missing entry does not mean that the training lacked it.</summary>

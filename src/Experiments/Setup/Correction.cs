@@ -1,6 +1,6 @@
 namespace Starling.Experiments.Setup;
 
-/// <summary>A fault of earlier versions. It only labels runs: no code computes anything else because of it.</summary>
+/// <summary>A fault that a stored run can have. It only labels runs: no code computes anything else because of it.</summary>
 /// <param name="Name">Its name under <c>corrections</c>, which gives a corrected run another hash than a faulty one.</param>
 /// <param name="Fault">What is wrong with a run that lacks it, beginning with the key concerned and without a final full stop.</param>
 /// <param name="Affects">Whether it matters to an experiment.</param>

@@ -8,7 +8,7 @@ internal sealed partial class FileSplits
     private readonly ILookup<string, string> _trainingByStem;
 
     /// <param name="names">The files. If all belong to one split, their names say nothing, and all are trained on.</param>
-    /// <param name="asStored">Whether only whole words count, as for the Parquet files of earlier versions.</param>
+    /// <param name="asStored">Whether only whole words count, as the Parquet files of a stored run may require.</param>
     public FileSplits(IReadOnlyList<string> names, bool asStored = false)
     {
         var splits = names.ToLookup(name => FindSplit(name, asStored));

@@ -14,7 +14,7 @@ internal sealed class HeldOutFiles(string? testPath, RunOrigin origin)
     /// <summary>The names of the test files that <see cref="SelectTraining"/> has found beside other files.</summary>
     public IReadOnlyList<string> Found { get; private set; } = [];
 
-    /// <summary>Whether names keep files out of training that earlier versions trained on.</summary>
+    /// <summary>Whether names keep files out of training that a stored run may train on.</summary>
     public bool HasSplitFiles { get; set; }
 
     /// <summary>The files that their names make the test set, each with its client. There are none if the user names a test set.</summary>

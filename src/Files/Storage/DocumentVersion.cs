@@ -4,7 +4,7 @@ namespace Starling.Files.Storage;
 
 /// <summary>
 /// Versions of JSON documents: a number called <c>format</c> or <c>Version</c> that stands first. What has none is of version 1. The
-/// number goes up when earlier versions would misread the document.
+/// number goes up when a reader of the lower number would misread the document.
 /// </summary>
 internal static class DocumentVersion
 {

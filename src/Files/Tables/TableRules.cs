@@ -57,7 +57,7 @@ internal sealed record TableRules(string Label)
     /// <summary>Whether some rules apply to single cells of the features, which therefore cannot be read as whole arrays.</summary>
     public bool HasCellRules => NeedsEncoding || MissingValues.Count > 0;
 
-    /// <summary>Whether only the keys of earlier versions are used. A text label such as NA is then a class, and not a gap.</summary>
+    /// <summary>Whether only the basic keys of a table are used. A text label such as NA is then a class, and not a gap.</summary>
     public bool IsPlain => HasHeader && !HasCellRules && Relabel is null && IgnoredColumns.Count == 0;
 
     /// <summary>Takes the rules from the options of a data source.</summary>

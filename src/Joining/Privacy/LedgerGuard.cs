@@ -6,7 +6,7 @@ internal sealed class LedgerGuard(string state, Action<string> report)
     // Its presence says that the directory has been used with a ledger. Its text is only for people.
     private readonly string _marker = Path.GetFullPath(Path.Combine(state, "named-ledger"));
 
-    // Before version 0.5, this was the default place.
+    // The state directory may hold a ledger, which must be moved and not overlooked.
     private readonly string _stateLedger = Path.GetFullPath(Path.Combine(state, PrivacyRule.DefaultLedger));
 
     /// <param name="isDryRun">Whether a new ledger may be created.</param>

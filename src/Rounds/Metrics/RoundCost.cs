@@ -38,7 +38,7 @@ internal readonly record struct RoundCost(Amount Up, Amount Down, Amount? Cloud,
         if (valueOf("cloud_bytes_up") + valueOf("cloud_bytes_down") is { } cloud)
             cost = cost with { Cloud = new(cloud) };
 
-        // Earlier versions discarded work without recording its gradients, so their total is unknown.
+        // A stored round may have discarded work without recording its gradients. Their total is then unknown.
         var wastedGradients = valueOf("wasted_gradients");
         if (valueOf("gradients") is { } gradients && (wastedGradients is not null || wastedDown == 0))
             cost = cost with { Gradients = new(gradients, wastedGradients ?? 0) };

@@ -97,7 +97,7 @@ internal sealed class MlflowRun
     // TensorBoard searches the output directory, and would show a copied event file as a second run.
     private static bool IsArtifact(string path) => !Path.GetFileName(path).Contains(".tfevents.", StringComparison.Ordinal);
 
-    // MLflow rewrites the file as YAML when the user edits the experiment. Earlier versions named the parent of the run directories.
+    // MLflow rewrites the file as YAML when the user edits the experiment. A file that names the runs' parent directory is replaced.
     private void WriteExperiment(string folder, string name)
     {
         var (path, former) = (Path.Combine(folder, "meta.yaml"), new Uri(Path.GetDirectoryName(_run.Path)!).AbsoluteUri);

@@ -8,7 +8,7 @@ internal static class SetupKeys
 
     /// <summary>Lists the keys under <c>data</c> and <c>model</c> that differ between two resolved files, apart from the backend.</summary>
     /// <remarks>
-    /// Keys that the expected file lacks are skipped, because an earlier version may have written it. A fitted key counts with the word
+    /// Keys that the expected file lacks are skipped, because a stored file need not have all keys. A fitted key counts with the word
     /// that the user wrote, so values from the statistics of sites are no difference.
     /// </remarks>
     internal static IReadOnlyList<string> ListDiffering(string expectedResolvedText, string actualResolvedText)
@@ -27,6 +27,6 @@ internal static class SetupKeys
 
     private static bool IsCompared(string key) => key != Backend && (Configuration.IsIn(key, "data") || Configuration.IsIn(key, "model"));
 
-    // Earlier versions wrote 1E-08 for 1.0E-08.
+    // A stored file may have 1E-08 for 1.0E-08.
     private static string NormaliseValue(string value) => value.Replace(".0E", "E", StringComparison.Ordinal);
 }

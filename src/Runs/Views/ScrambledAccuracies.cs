@@ -1,7 +1,7 @@
 namespace Starling.Runs.Views;
 
 /// <summary>
-/// Earlier versions stored other numbers as the clients' accuracies if <c>evaluation.metrics</c> had no metric of the test set. A
+/// A stored run may have other numbers as the clients' accuracies if <c>evaluation.metrics</c> has no metric of the test set. A
 /// complete run then has a confusion matrix that nobody computed. The views of an unfinished run disagree with its metrics.csv.
 /// </summary>
 internal static class ScrambledAccuracies

@@ -56,7 +56,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         return waiting.FirstOrDefault() ?? throw new NoExperimentException(isFollower: true);
     }
 
-    // For a plug-in that an earlier version recorded without its name, only loading can tell.
+    // For a plug-in that is recorded without its name, only loading can tell.
     private bool CanRun(string id, Submission submission) =>
         submission is { Program: not null, ProgramName: null } || silo.Experiments.Code.CanRun(id, submission);
 

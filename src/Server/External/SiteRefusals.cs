@@ -26,7 +26,7 @@ internal static class SiteRefusals
         if (slot.Setup is { Local.Privacy: not null, Problem.HasRealClients: true } && !hello.SecretNoise)
             return $"{uses} local.privacy, but this client's noise would follow from the seed; use starling join 0.5.0 or later.";
 
-        // Clients learned to exchange empty messages together with counts.
+        // A client that sends counts can also exchange empty messages.
         if (slot.Dim == 0 && !hello.SendsCounts)
             return $"{uses} model.parts without shared parameters, which this client does not support; update the client.";
         return null;
@@ -61,7 +61,7 @@ internal static class SiteRefusals
     {
         var said = failure.Reason.Length <= MaxText ? failure.Reason : failure.Reason[..MaxText];
 
-        // Earlier clients send only the type of the exception.
+        // A client may send only the type of the exception.
         var hasDiverged = failure.Diverged || said.StartsWith($"{nameof(DivergedException)};", StringComparison.Ordinal);
         return $"The client reported: {said.ReplaceLineEndings(" ")}{(hasDiverged ? RemoteReply.Diverged : "")}";
     }

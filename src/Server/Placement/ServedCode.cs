@@ -4,7 +4,7 @@ namespace Starling.Server.Placement;
 
 /// <summary>The plug-ins that a silo can run.</summary>
 /// <param name="CodeHash">The hash of the plug-in that it was started with, or null.</param>
-/// <param name="EarlierHash">The hash by which earlier versions identified that plug-in.</param>
+/// <param name="EarlierHash">The hash by which a submission without a plug-in's name identifies that plug-in.</param>
 /// <param name="AcceptsCode">Whether it imports submitted code.</param>
 [GenerateSerializer]
 [Immutable]
@@ -25,7 +25,7 @@ internal sealed record ServedCode(
         Assemblies = UserAssemblies.ListVersions(served)?.ToDictionary(),
     };
 
-    /// <summary>Whether the silo is known to have an experiment's code. For an earlier version's, only loading it can tell.</summary>
+    /// <summary>Whether the silo is known to have an experiment's code. If its name is not recorded, only loading it can tell.</summary>
     public bool CanRun(Submission submission) =>
         submission.Program is null || IsServed(submission) || (submission.ProgramArchive is not null && AcceptsCode);
 

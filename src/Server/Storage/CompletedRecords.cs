@@ -17,7 +17,7 @@ internal static class CompletedRecords
         if (unused.Length == 0 || !tables.Contains(Table.Run) || records.HasNewerRecords(id))
             return false;
 
-        // An earlier version may have stored the result without flushing it.
+        // The result may have been stored without a flush.
         FlushResult(records, id);
         var completion = new RecordKey(id, Table.Completion);
         if (records.Rounds(id, Table.Completion).Count == 0)

@@ -106,7 +106,7 @@ internal sealed record JoinedSite(string? Name, int Samples, bool GetsModel)
     /// <summary>A sentence that says that its columns have other names, or null.</summary>
     public string? ColumnNote { get; init; }
 
-    /// <summary>Returns <see cref="Data"/>, or what an earlier version has recorded of it.</summary>
+    /// <summary>Returns <see cref="Data"/>, or the name and the number of samples if only those are stored.</summary>
     public ManifestSiteData[] ListData() => Data ?? [new(1, Name, Samples, null, null)];
 }
 

@@ -13,8 +13,8 @@ internal static class ModuleKeys
     public const int ForBatchNorm = 3;
 
     /// <summary>
-    /// The key that marks an experiment whose module earlier versions trained wrongly. It is written only for such a module, so that other
-    /// experiments keep their hashes and their earlier clients. A stored experiment that lacks it gets a finding.
+    /// The key that marks an experiment whose module a stored run may have trained wrongly. Only such a module gets it, so that other
+    /// experiments keep their hashes and suit clients without the key. A stored experiment that lacks it gets a finding.
     /// </summary>
     public static Option Semantics { get; } = new(
         "python_semantics", OptionKind.Integer, "Set by Starling for a module that has BatchNorm, needs whole batches or has a mean loss.")

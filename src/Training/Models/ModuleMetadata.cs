@@ -4,7 +4,7 @@ namespace Starling.Training.Models;
 
 /// <summary>
 /// Carries a module's buffers and tied names to a server that lacks its code, so that the server can save a whole state dict. They are in
-/// the metadata of the model's file, because earlier servers take every tensor of that file for a parameter.
+/// the metadata of the model's file, because a server may take every tensor of that file for a parameter.
 /// </summary>
 internal static class ModuleMetadata
 {

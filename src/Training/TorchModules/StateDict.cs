@@ -41,7 +41,7 @@ internal static class StateDict
     {
         var targets = module.state_dict();
 
-        // One name of a shared tensor is enough. Earlier versions saved no more for a constant buffer.
+        // One name of a shared tensor is enough. A stored file may have no more for a constant buffer.
         var given = tensors.Select(stored => targets.GetValueOrDefault(stored.Name)?.Handle).ToHashSet();
         if (targets.Keys.FirstOrDefault(name => !given.Contains(targets[name].Handle)) is { } missing)
             return $"the file has no '{missing}'";

@@ -2,7 +2,7 @@ namespace Starling.Runs.Studies.Comparisons;
 
 /// <summary>
 /// Checks that the same external clients trained the runs of two arms, on the same samples. Runs without
-/// <see cref="Manifest.SiteUpdates"/> are not checked, so that the stored verdicts of earlier versions still verify.
+/// <see cref="Manifest.SiteUpdates"/> are not checked, so that their stored verdicts still verify.
 /// </summary>
 internal static class SiteTraining
 {

@@ -55,7 +55,7 @@ internal static class UndefinedAuc
         }
     }
 
-    // A run that an earlier version started has zeros in its first rounds.
+    // A resumed run may have zeros in its first rounds, and no value afterwards.
     private static bool HasOnlyZeros(StudyRun run) => Array.TrueForAll(run.ValuesOf(Column), value => value is null or 0);
 
     private static ulong[] FindSeeds(IEnumerable<Arm> arms, Func<StudyRun, bool> matches) =>

@@ -46,7 +46,7 @@ internal static class ArmChanges
         if (before.Search is not { Tried.Count: > 0 } search || ListRemovedValues(arm, before).Length > 0)
             return false;
 
-        // Candidates that have been in no table may go again. Earlier versions stored only one hash for the whole grid.
+        // Candidates that have been in no table may go again. A stored study may have only one hash for the whole grid.
         Candidate[] tried = [.. search.Listed.Select(trial => arm.Candidates.First(one => one.HasValuesOf(trial)))];
         return Array.TrueForAll(tried, one => planned.Contains(StudyRules.HashOf(one))) || StudyRules.HashOf(tried) == before.Experiment;
     }

@@ -35,7 +35,7 @@ internal static class ScoredMeasure
     /// <inheritdoc cref="CountRounds(IEnumerable{double?})"/>
     public static Measure? CountRounds(IEnumerable<StudyRun> runs) => CountRounds(runs.Where(run => !run.IsDiverged).Select(FindStop));
 
-    // The nodes of an earlier run have not reached the accuracy at which their average stopped it.
+    // The nodes of a stored run may not have reached the accuracy at which their average stopped it.
     private static double? FindStop(StudyRun run) => run.Has(Measure.NodeAccuracy) && !run.Lists(Correction.NodeStop)
         ? null
         : Setting.NumberOf(Configuration.ValueOf("evaluation.stop_at_accuracy", run.Keys));

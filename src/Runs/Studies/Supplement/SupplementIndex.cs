@@ -16,7 +16,7 @@ internal sealed record NeededFile(string Path, string? Sha256)
     public bool HasFixedPath { get; init; }
 }
 
-/// <summary>supplement.json: the facts of the supplement's README that commands need. Packages of earlier versions lack it.</summary>
+/// <summary>supplement.json: the facts of the supplement's README that commands need. A package may lack it.</summary>
 /// <param name="PlugIn">The plug-in's path in the code directory, or null.</param>
 /// <param name="FilesToAdd">The files that the package leaves out.</param>
 internal sealed record SupplementIndex(string? PlugIn, IReadOnlyList<NeededFile> FilesToAdd)

@@ -108,7 +108,7 @@ internal sealed class TokenTable : ITokenList
     {
         using var connection = Open();
 
-        // The column for names is missing if this user may not migrate the tables of an earlier version.
+        // The column for names can be missing if this user may not migrate the tables.
         using var command = new NpgsqlCommand(
             "SELECT id, role, client, sha256, created, expires, revoked, to_jsonb(token) ->> 'name' FROM starling_token AS token "
             + "ORDER BY created, id",

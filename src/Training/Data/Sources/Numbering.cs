@@ -31,7 +31,7 @@ internal sealed class Numbering
 
     /// <summary>Numbers the different names among these: by value where all are numbers.</summary>
     /// <param name="names">The names.</param>
-    /// <param name="asStored">Whether names that look the same are several, as they once were.</param>
+    /// <param name="asStored">Whether names that look the same are several, as a stored run may require.</param>
     /// <param name="inNumericOrder">Whether other names are sorted by the numbers in them.</param>
     public static Numbering OfNames(IEnumerable<string> names, bool asStored, bool inNumericOrder = false)
     {
