@@ -7,7 +7,7 @@ namespace Starling.Experiments.Reading;
 internal sealed partial class ValueReader(string folder, ErrorList faults)
 {
     private const string Travels =
-        "a submitted experiment can refer only to attached files, so attach this one and write inputs/NAME, or use `starling submit`";
+        "a submitted experiment can refer only to attached files, as inputs/NAME; use `starling submit`, which attaches them";
 
     /// <summary>Whether files must be inputs/NAME below the folder: others are refused before anything is asked about them.</summary>
     public bool TakesInputsOnly { get; init; }
@@ -77,7 +77,7 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
         if (key.Words.Contains(scalar.Text) && (TakesInputsOnly || !Path.Exists(Path.Combine(folder, scalar.Text))))
             return scalar.Text;
         if (key.Kind == OptionKind.File && TakesInputsOnly && !Input().IsMatch(scalar.Text))
-            return Fault(scalar, path, Travels.Replace("NAME", ResolvedFile.SimplifyName(scalar.Text), StringComparison.Ordinal));
+            return Fault(scalar, path, $"{Travels}, or attach the file and write inputs/{ResolvedFile.SimplifyName(scalar.Text)}");
         var full = ProjectPath.Resolve(scalar.Text, folder);
         return key.Kind != OptionKind.File || faults.Origin.IsOnlyShown || File.Exists(full) || (key.TakesFolder && Directory.Exists(full))
             ? full

@@ -115,7 +115,8 @@ internal sealed class ServerRuns(ExperimentControl control, ServerOptions option
         var manifest = await control.ReadManifest(info);
         if (manifest is null && info.Status.Phase != ExperimentPhase.Diverged)
             return null;
-        RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue, lifetime.ApplicationStopping)).Select(commit => commit.Record)];
+        var commits = await control.Rounds(id, 1, int.MaxValue, lifetime.ApplicationStopping);
+        RoundRecord[] rounds = [.. commits.Select(commit => commit.Record)];
         return manifest is null
             ? StudyRun.Diverged(id, info.Submission.Resolved, rounds)
             : StudyRun.From(id, manifest, info.Submission.Resolved, rounds);

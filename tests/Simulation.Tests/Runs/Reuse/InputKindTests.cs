@@ -9,10 +9,7 @@ public sealed class InputKindTests : IDisposable
     private static readonly Dictionary<InputKind, Row> _rows = new()
     {
         [InputKind.NamedFile] = new(
-            "data.csv", run => run with { Inputs = run.Inputs! with { Files = new Dictionary<string, string> { ["data.csv"] = _other } } })
-        {
-            SplitsSeeds = false,
-        },
+            "data.csv", run => run with { Inputs = run.Inputs! with { Files = new Dictionary<string, string> { ["data.csv"] = _other } } }),
         [InputKind.Module] = new("mine.py", run => run with
         {
             Inputs = run.Inputs! with { Modules = new Dictionary<string, ModuleVersion> { ["mine.py"] = new(_other) } },

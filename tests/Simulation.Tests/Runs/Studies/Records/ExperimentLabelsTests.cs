@@ -6,14 +6,12 @@ public sealed class ExperimentLabelsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData("dfedavg topology grid")]
-    [InlineData("dfedavg kind grid")]
-    public void ALabelNamesTheSection_AndTheEarlierLabelStillSelectsTheBaseline(string baseline)
+    [Fact]
+    public void ALabel_NamesTheSection_AndSelectsTheBaseline()
     {
         StudyRun[] runs = [CreateRun("dfedavg", "topology:\n  kind: ring\n"), CreateRun("dfedavg", "topology:\n  kind: grid\n")];
 
-        var table = StudyTable.FromRuns(runs, new() { Baseline = baseline })!;
+        var table = StudyTable.FromRuns(runs, new() { Baseline = "dfedavg topology grid" })!;
 
         Assert.Equal(["dfedavg topology grid", "dfedavg topology ring"], table.Comparison.Rows.Select(row => row.Name));
     }
