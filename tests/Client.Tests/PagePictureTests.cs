@@ -30,7 +30,7 @@ public sealed class PagePictureTests : IDisposable
             await DrawNodesAsync();
         }
 
-        string[] expected = ["list", "curves", "nodes", "phone", "sites", "sweep", .. _views.SelectMany(view => new[] { $"{view.View}-light", $"{view.View}-dark" })];
+        string[] expected = ["list", "curves", "nodes", "phone", "sites", "sweep", .. _views.Select(view => $"{view.View}-light")];
         var pictures = new DirectoryInfo(Path.Combine(SourceTree.Root, "docs/page")).GetFiles("*.png");
         Assert.Equal(expected.Order(StringComparer.Ordinal), pictures.Select(picture => Path.GetFileNameWithoutExtension(picture.Name)).Order(StringComparer.Ordinal));
         Assert.All(pictures, picture => Assert.InRange(picture.Length, 1, MaxBytes));
@@ -65,12 +65,8 @@ public sealed class PagePictureTests : IDisposable
             await Captured.RunAsync("run", Path.Combine(SourceTree.Root, $"examples/{example.Key}.yaml"), "--out", _folder[example.Key], "--quiet");
             await using var server = await PageServer.StartAsync(_folder[example.Key], 0);
             await using var browser = await OpenAsync(server, 1200, 6000);
-            foreach (var isDark in new[] { false, true })
-            {
-                await browser.ResizeAsync(1200, 6000, isDark);
-                foreach (var view in example)
-                    await WriteAsync($"{view}-{(isDark ? "dark" : "light")}", await browser.PictureAsync($"[data-view={view}]"));
-            }
+            foreach (var view in example)
+                await WriteAsync($"{view}-light", await browser.PictureAsync($"[data-view={view}]"));
         }
     }
 

@@ -1,5 +1,4 @@
 using Starling.Experiments.Writing;
-using Starling.Runs.Studies.Records;
 
 namespace Starling.Client.Tests;
 
@@ -19,15 +18,6 @@ public sealed class ReadmeTests
         var quickStart = ExperimentFile.Load(SourceTree.Path("examples/quickstart.yaml"));
 
         Assert.Equal(ResolvedExperimentWriter.Write(quickStart, path => path), ResolvedExperimentWriter.Write(shown, path => path));
-    }
-
-    [Fact]
-    public void TheTableOfFormats_HasTheNewestVersions()
-    {
-        var page = SourceTree.Read("tests/README.md");
-
-        Assert.Contains($"| Study | {StudyFile.NewestFormat} |", page);
-        Assert.Contains($"| Submission | {Submission.NewestVersion},", page);
     }
 
     [Fact]

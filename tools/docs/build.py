@@ -11,7 +11,6 @@ from pathlib import Path
 
 from link_checks import check_links
 from navigation import read_navigation
-from redirects import write_redirects
 from repository import ROOT, TOOLS, DocumentationError, read_text
 from staging import SOURCE_DIRECTORY, stage_pages
 
@@ -46,7 +45,6 @@ def main() -> None:
         shutil.copytree(TOOLS / "theme", Path(directory, "theme"))
         run_mkdocs(Path(directory))
     exclude_sources_from_search()
-    write_redirects(SITE)
     check_links(SITE)
     print(f"The site is built. To read and search it, run: python3 -m http.server --bind 127.0.0.1 --directory {SITE}")
 

@@ -32,7 +32,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
     private readonly Option<string[]> _vary = new("--vary")
     {
         Description = "With --seeds: run a parameter sweep, which repeats the study for each value of this key and plots the results "
-            + "against it. With algorithm.name, each value is an arm. Can be given twice.",
+            + "against it. With algorithm.name, each value is an arm. Up to two keys besides the algorithm.",
         HelpName = "KEY=A,B,...",
         Arity = ArgumentArity.OneOrMore,
     };

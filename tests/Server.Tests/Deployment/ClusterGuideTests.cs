@@ -11,7 +11,7 @@ public sealed class ClusterGuideTests
     [Fact]
     public void ThirdSilo_IsLikeTheSecond_WithItsOwnAddressAndNoPorts()
     {
-        var service = FindCode("operations", "hostname: silo-3")["text".Length..];
+        var service = FindCode("cluster", "hostname: silo-3")["text".Length..];
         var edited = SourceTree.Read(Cluster).Replace("\nservices:", $"\nservices:{service}");
         var second = Services(Cluster)["silo-2"];
         second.Children.Remove("ports");
@@ -40,7 +40,7 @@ public sealed class ClusterGuideTests
     public void FailedBackup_KeepsTheEarlierDump()
     {
         using var shell = new SecretsContainer();
-        var backup = FindCode("operations", "database pg_dump");
+        var backup = FindCode("cluster", "database pg_dump");
 
         shell.Run($"date() {{ echo first; }}; docker() {{ echo dump; }}; {backup}");
         shell.Run($"date() {{ echo second; }}; docker() {{ [[ $2 == cp ]]; }}; {backup}", exitCode: 1);
