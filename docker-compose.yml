@@ -1,6 +1,6 @@
 # A cluster of two silos (Orleans server processes) with PostgreSQL, one external client and monitoring.
 #   docker compose up --build
-# See docs/cluster.md for details. The Orleans silo and gateway ports and the database port are not published.
+# See docs/deploy/compose.md for details. The Orleans silo and gateway ports and the database port are not published.
 name: starling
 
 # Rotate the logs so that they cannot fill the disk.

@@ -39,7 +39,7 @@ internal static partial class LoadBenchmark
 
             {Cells.Table(["", "seconds per round", "peak memory of the server"], rows)}
 
-            The times of the [secure aggregation](../docs/privacy.md#secure-aggregation) phases
+            The times of the [secure aggregation](../docs/guides/privacy.md#secure-aggregation) phases
             include the work of all clients, which a real
             deployment would spread over 100 machines:
             {string.Join(", ", _phases.Select((phase, i) => $"{phase} {Score.Median(sums.Select(sum => Seconds(sum, i))):f1} s"))}.

@@ -45,7 +45,7 @@ internal static class ModuleBenchmark
             ## PyTorch modules on native kernels
 
             The table shows the time of one SGD step of the
-            [PyTorch modules](../docs/python.md) in `bench/modules.py`, which Starling translates
+            [PyTorch modules](../docs/guides/python.md) in `bench/modules.py`, which Starling translates
             for its native kernels. A batch has {Batch} images of 3×32×32, or of 1×28×28 for `PaddedCnn`. The baseline is the same module
             in a minimal loop with PyTorch {python.Version}, in the memory format that was faster in a trial. The last column divides
             Starling's time without the translation by that of the same baseline. The three run alternately on the same core, and times

@@ -68,7 +68,7 @@ var runs = new Option<int?>("--runs")
 };
 var printOnly = new Option<bool>("--print-only") { Description = "Print the results, and update no page." };
 var command = new RootCommand(
-    "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md or bench/README.md.\n"
+    "Times workloads against minimal baselines that do the same arithmetic, and updates docs/concepts/performance.md or bench/README.md.\n"
     + "bench/run commands times eleven whole commands against plain PyTorch scripts.\n"
     + "bench/run cluster times the six core commands on one silo and on two, and cluster-nodes does so for 1,000 nodes.\n"
     + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules, printOnly };
@@ -132,7 +132,7 @@ internal static class Checkout
     public static string Tool { get; } = Path.Combine(Root, "starling");
 
     /// <summary>The page with the results for users.</summary>
-    public static string Page { get; } = Path.Combine(Root, "docs/performance.md");
+    public static string Page { get; } = Path.Combine(Root, "docs/concepts/performance.md");
 
     /// <summary>A file of the folder <c>bench</c>.</summary>
     /// <param name="name">Its path in there.</param>

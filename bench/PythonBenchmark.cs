@@ -57,7 +57,7 @@ internal static class PythonBenchmark
             ## Python models
 
             The table shows the time of one local step of a
-            [Python model](../docs/python.md) under FedAvg, with batch size {Batch}, averaged over
+            [Python model](../docs/guides/python.md) under FedAvg, with batch size {Batch}, averaged over
             a client's {Steps} steps in a round. The baseline is a minimal PyTorch loop that takes each batch from memory with
             `index_select`. The variants run alternately. Times are medians over {runs} rounds each, with new processes after every {RunsOfProcess}
             rounds. Starling and Python share one core. All variants use PyTorch {python.Version}.

@@ -28,8 +28,9 @@ internal static class ReadAheadBenchmark
         return $"""
             ## Reading samples ahead
 
-            The table shows the time of a whole run of LeNet-5 as a [task](../docs/tasks.md) in one Python worker, without and with
-            [loader processes](../docs/python-reference.md#reading-samples-ahead). A run has two rounds of FedAvg with two clients, one epoch over
+            The table shows the time of a whole run of LeNet-5 as a [task](../docs/guides/tasks.md) in one Python worker, without and with
+            [loader processes](../docs/reference/python-plug-ins.md#reading-samples-ahead).
+            A run has two rounds of FedAvg with two clients, one epoch over
             1,000 images of 3×32×32 pixels in batches of 50, and an evaluation of all samples in each round.
             The worker has already started, and uses PyTorch {python.Version}.
             Times and speed-ups are medians over {runs} pairs of runs, after one pair as a warm-up. Both variants

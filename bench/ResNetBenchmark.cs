@@ -22,7 +22,7 @@ internal static class ResNetBenchmark
             ## ResNet-18
 
             The table shows the time of one SGD step of the
-            [built-in ResNets](../docs/models.md) on {Batch} images of 3×32×32. `resnet18-gn` uses
+            [built-in ResNets](../docs/reference/models.md) on {Batch} images of 3×32×32. `resnet18-gn` uses
             GroupNorm, and `resnet18` uses BatchNorm. The baseline is torchvision's ResNet-18 with the same normalisation and stem, in a
             minimal loop (`bench/resnet.py`) with PyTorch {python.Version}, oneDNN and the channels-last memory format. The two run
             alternately on the same core, and times and ratios are medians over {runs} [pairs](#local-steps).

@@ -20,7 +20,8 @@ internal static class SubModelBenchmark
             return $"""
                 ## Sub-models
 
-                The table shows the time of one local step that a client of [HeteroFL](../docs/algorithms/heterofl.md) takes with a
+                The table shows the time of one local step that a client of
+                [HeteroFL](../docs/reference/algorithms/heterofl.md) takes with a
                 sub-model of `cnn`, on 28×28 images with batch size {BatchSize} and one thread. The sub-model and the full model
                 run alternately, and the times and their ratio are medians over {PairsPerRun * runs} pairs.
 

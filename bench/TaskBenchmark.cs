@@ -22,7 +22,7 @@ internal static class TaskBenchmark
             ## Tasks
 
             The table shows the time of one local step of torchvision's ResNet-18
-            as a [task](../docs/tasks.md) in Python under FedAvg, with batch size
+            as a [task](../docs/guides/tasks.md) in Python under FedAvg, with batch size
             {Batch} and plain SGD. It is the time of a client's whole round, including its messages and BatchNorm buffers, divided by
             the number of steps. The baseline is a minimal loop (`bench/task.py`) that takes each batch from memory with
             `index_select`, and has the same allocator settings as Starling's workers. Both use PyTorch {python.Version} with one

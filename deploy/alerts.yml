@@ -1,4 +1,4 @@
-# Prometheus alert rules for Starling. docs/operations.md explains what to do about each alert.
+# Prometheus alert rules for Starling. docs/deploy/operations.md explains what to do about each alert.
 groups:
   - name: starling
     rules:

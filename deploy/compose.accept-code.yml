@@ -1,5 +1,5 @@
 # Gives the cluster's silos (Orleans server processes) Python and PyTorch, and lets administrators submit code, which runs without a sandbox.
-# Use it instead of compose.python.yml, which serves one fixed plug-in. See docs/cluster.md for details.
+# Use it instead of compose.python.yml, which serves one fixed plug-in. See docs/deploy/compose.md for details.
 #   STARLING_PLUGIN_DIR=$PWD/project docker compose -f docker-compose.yml -f deploy/compose.accept-code.yml up -d --build
 x-python: &python
   image: starling/server-python:${STARLING_VERSION:-local}

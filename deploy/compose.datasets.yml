@@ -1,4 +1,4 @@
-# Gives the cluster the public datasets of a directory on the host, so that no container downloads them. See docs/cluster.md.
+# Gives the cluster the public datasets of a directory on the host, so that no container downloads them. See docs/deploy/compose.md.
 #   STARLING_DATASETS=$PWD/datasets docker compose -f docker-compose.yml -f deploy/compose.datasets.yml up -d
 x-datasets: &datasets
   volumes:

@@ -1,4 +1,4 @@
-# Gives the cluster your compiled C# project, with the default images. See docs/cluster.md for details.
+# Gives the cluster your compiled C# project, with the default images. See docs/deploy/compose.md for details.
 #   export STARLING_PLUGIN_DIR=$PWD/../digits STARLING_PLUGIN=bin/Release/net10.0/digits.dll
 #   docker compose -f docker-compose.yml -f deploy/compose.dotnet.yml up -d --build
 # For a GPU, add `-f deploy/compose.gpu.yml`.

@@ -1,6 +1,6 @@
 # Gives the silos (Orleans server processes) a GPU and the CUDA build of libtorch. Requires the NVIDIA Container Toolkit.
 #   docker compose -f docker-compose.yml -f deploy/compose.gpu.yml up -d --build
-# Prefer compose.python.gpu.yml, unless your models need libtorch. See docs/gpu.md.
+# Prefer compose.python.gpu.yml, unless your models need libtorch. See docs/guides/gpu.md.
 # Both silos share GPU 0, unless you set SILO_1_GPU or SILO_2_GPU. Inside its container, a silo's GPU is always cuda:0.
 services:
   silo-1:

@@ -1,4 +1,4 @@
-# Gives the silos (Orleans server processes) a GPU and a CUDA build of PyTorch. Requires the NVIDIA Container Toolkit. See docs/gpu.md.
+# Gives the silos (Orleans server processes) a GPU and a CUDA build of PyTorch. Requires the NVIDIA Container Toolkit. See docs/guides/gpu.md.
 #   docker compose -f docker-compose.yml -f deploy/compose.python.gpu.yml up -d --build
 # To run a plug-in, put `-f deploy/compose.python.yml` or `-f deploy/compose.accept-code.yml` before this file.
 # Both silos share GPU 0, unless you set SILO_1_GPU or SILO_2_GPU. Inside its container, a silo's GPU is always cuda:0.

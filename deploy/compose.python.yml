@@ -1,4 +1,4 @@
-# Gives the cluster's silos (Orleans server processes) Python, PyTorch and your plug-in. See docs/cluster.md for details.
+# Gives the cluster's silos (Orleans server processes) Python, PyTorch and your plug-in. See docs/deploy/compose.md for details.
 #   export STARLING_PLUGIN_DIR=$PWD/project STARLING_PLUGIN=net.py
 #   docker compose -f docker-compose.yml -f deploy/compose.python.yml up -d --build
 x-python: &python

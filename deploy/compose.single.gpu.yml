@@ -1,4 +1,4 @@
-# Gives the silo of compose.single.yml a GPU and a CUDA build of PyTorch. Requires the NVIDIA Container Toolkit. See docs/gpu.md.
+# Gives the silo of compose.single.yml a GPU and a CUDA build of PyTorch. Requires the NVIDIA Container Toolkit. See docs/guides/gpu.md.
 #   docker compose -f deploy/compose.single.yml -f deploy/compose.single.gpu.yml up -d --build
 services:
   silo:

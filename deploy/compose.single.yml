@@ -1,7 +1,7 @@
 # One silo (Orleans server process) with file storage, reachable from this machine only. It needs no database or secrets.
 #   docker compose -f deploy/compose.single.yml up -d
 #   docker compose -f deploy/compose.single.yml run --rm client submit examples/quickstart.yaml --watch
-# It has no TLS, so publish its ports on 127.0.0.1 only. See docs/cluster.md to allow remote access.
+# It has no TLS, so publish its ports on 127.0.0.1 only. See docs/deploy/compose.md to allow remote access.
 name: starling-single
 
 # Rotate the logs so that they cannot fill the disk.

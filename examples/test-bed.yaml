@@ -1,5 +1,5 @@
 # time: about 2 s
-# One file for a simulation and for four real devices. See docs/test-beds.md.
+# One file for a simulation and for four real devices. See docs/deploy/test-beds.md.
 rounds: 10
 data:
   source: digits

@@ -27,7 +27,7 @@ debian_packages=(
 conda_packages=(
   python=3.12 pytorch-cpu torchvision transformers peft numpy pytest pip grpcio protobuf pyyaml cryptography mlflow-skinny scikit-learn cloudpickle
   ipykernel nbclient pandas matplotlib-base                             # the example notebook
-  wandb optuna hydra-core onnx onnxscript                               # docs/recipes.md
+  wandb optuna hydra-core onnx onnxscript                               # docs/guides/integrations.md
 )
 npm_packages=(eslint@9.39.1 @eslint/js@9.39.1 globals@17.15.1)
 [[ ${1:-} != exhaustive ]] || debian_packages+=(firefox-esr)

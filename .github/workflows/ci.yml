@@ -71,7 +71,7 @@ jobs:
           --set rounds=5 --set "model={ kind: Mlp }" --set "algorithm={ name: FedSpeedLoop }"
       - run: ${{ matrix.starling }} doctor
 
-  # The commands of docs/cluster.md.
+  # The commands of docs/deploy/compose.md.
   compose:
     runs-on: ubuntu-latest
     timeout-minutes: 40

@@ -1,4 +1,4 @@
-# FedSpeed trains ResNet-18 on all 50,000 training images of CIFAR-10. docs/cluster.md shows how to run it on the Compose cluster.
+# FedSpeed trains ResNet-18 on all 50,000 training images of CIFAR-10. docs/deploy/compose.md shows how to run it on the Compose cluster.
 rounds: 30
 data: { source: cifar10, clients: 100, partition: { kind: dirichlet, alpha: 0.6 }, normalise: true }
 model: { kind: resnet18-gn, stem: pooled }

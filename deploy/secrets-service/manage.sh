@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Creates the secrets of docker-compose.yml, and gives each service its own. It runs as root in the `secrets` container.
-# The originals are in deploy/secrets if that folder has any files, and otherwise in the volume `secrets`. See docs/cluster.md.
+# The originals are in deploy/secrets if that folder has any files, and otherwise in the volume `secrets`. See docs/deploy/compose.md.
 set -euo pipefail
 shopt -s inherit_errexit
 

@@ -1,5 +1,5 @@
 # time: about 2 s
-# 1-bit Adam's study: simulated time on a network of limited bandwidth. See docs/core-algorithms.md.
+# 1-bit Adam's study: simulated time on a network of limited bandwidth. See docs/guides/core-algorithms.md.
 name: bandwidth
 seed: 1
 rounds: 150

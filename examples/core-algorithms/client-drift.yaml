@@ -1,5 +1,5 @@
 # time: about 2 s
-# FedSpeed's study: each client has two classes, so local steps drift apart. See docs/core-algorithms.md.
+# FedSpeed's study: each client has two classes, so local steps drift apart. See docs/guides/core-algorithms.md.
 name: client-drift
 seed: 1
 rounds: 60

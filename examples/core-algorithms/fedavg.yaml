@@ -1,5 +1,5 @@
 # time: about 2 s
-# FedAvg trains for four local epochs per round. See docs/core-algorithms.md.
+# FedAvg trains for four local epochs per round. See docs/guides/core-algorithms.md.
 name: fedavg
 seed: 1
 rounds: 200

@@ -1,5 +1,5 @@
 # time: about 2 s
-# FedSGD takes one full-batch step per round. See docs/core-algorithms.md.
+# FedSGD takes one full-batch step per round. See docs/guides/core-algorithms.md.
 name: fedsgd
 seed: 1
 rounds: 200

@@ -1,5 +1,5 @@
 # time: about 2 s
-# DFedSAM's study: 40 % of the training labels are random. See docs/core-algorithms.md.
+# DFedSAM's study: 40 % of the training labels are random. See docs/guides/core-algorithms.md.
 name: noisy-labels
 seed: 1
 rounds: 80

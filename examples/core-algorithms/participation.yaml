@@ -1,5 +1,5 @@
 # time: about 2 s
-# FedAU's study: how often a client takes part depends on its classes. See docs/core-algorithms.md.
+# FedAU's study: how often a client takes part depends on its classes. See docs/guides/core-algorithms.md.
 name: participation
 seed: 1
 rounds: 1000

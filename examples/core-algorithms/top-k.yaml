@@ -1,5 +1,5 @@
 # time: about 2 s
-# EControl's study: each upload has one of 20 coordinates. See docs/core-algorithms.md.
+# EControl's study: each upload has one of 20 coordinates. See docs/guides/core-algorithms.md.
 name: top-k
 seed: 1
 rounds: 1000

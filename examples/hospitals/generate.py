@@ -1,4 +1,4 @@
-"""Writes the tables beside this file: invented patients of four hospitals, for docs/data.md and docs/sites.md."""
+"""Writes the tables beside this file: invented patients of four hospitals, for docs/guides/data.md and docs/deploy/sites.md."""
 
 import csv
 import math

@@ -1,5 +1,5 @@
 # time: about 1 s
-# DFedAvg with 100 nodes, for a sweep over graphs and over the placement of the clients. See docs/topologies.md.
+# DFedAvg with 100 nodes, for a sweep over graphs and over the placement of the clients. See docs/guides/topologies.md.
 name: dfedavg-100
 seed: 1
 rounds: 60

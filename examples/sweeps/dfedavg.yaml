@@ -1,5 +1,5 @@
 # time: about 1 s
-# DFedAvg as one arm of a sweep over the topology. See docs/studies.md.
+# DFedAvg as one arm of a sweep over the topology. See docs/guides/studies.md.
 name: dfedavg
 seed: 1
 rounds: 40

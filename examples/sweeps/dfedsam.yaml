@@ -1,5 +1,5 @@
 # time: about 1 s
-# DFedSAM as one arm of a sweep over the topology. See docs/studies.md.
+# DFedSAM as one arm of a sweep over the topology. See docs/guides/studies.md.
 name: dfedsam
 seed: 1
 rounds: 40

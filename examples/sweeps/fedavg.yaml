@@ -1,5 +1,5 @@
 # time: about 1 s
-# FedAvg as one arm of a sweep over the data heterogeneity. See docs/studies.md.
+# FedAvg as one arm of a sweep over the data heterogeneity. See docs/guides/studies.md.
 name: fedavg
 seed: 1
 rounds: 30

@@ -1,5 +1,5 @@
 # time: about 1 s
-# FedSpeed as one arm of a sweep over the data heterogeneity. See docs/studies.md.
+# FedSpeed as one arm of a sweep over the data heterogeneity. See docs/guides/studies.md.
 name: fedspeed
 seed: 1
 rounds: 30

@@ -1,5 +1,5 @@
 # time: about 1 s
-# SCAFFOLD as one arm of a sweep over the data heterogeneity. See docs/studies.md.
+# SCAFFOLD as one arm of a sweep over the data heterogeneity. See docs/guides/studies.md.
 name: scaffold
 seed: 1
 rounds: 30

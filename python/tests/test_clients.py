@@ -40,8 +40,8 @@ Linear.loss = lambda self, z, labels: F.cross_entropy(z, labels)
 @pytest.fixture
 def program(folder):
     """A file with a model and algorithms, and the samples of two clients: together, of the first alone, and of each."""
-    (folder / "net.py").write_text(read_page_files("python.md")["net.py"] + WHOLE)
-    (folder / "data.py").write_text(read_page_files("python.md")["data.py"])
+    (folder / "net.py").write_text(read_page_files("guides/python.md")["net.py"] + WHOLE)
+    (folder / "data.py").write_text(read_page_files("guides/python.md")["data.py"])
     (folder / "own.py").write_text((Path(__file__).parents[2] / "examples" / "python" / "algorithms.py").read_text() + MEAN)
     for name in "net", "data", "own":
         sys.modules.pop(name, None)
@@ -86,7 +86,7 @@ def test_a_server_without_python_adds_up(folder, program, serve, starling):
     code, text = starling("submit", "net.py", outside, "--set", "model.kind=Net", *IN_PYTHON, "--server", server)
     assert code == 0, text
     experiment = text.split()[0]
-    (folder / "client.py").write_text(read_page_files("python.md")["client.py"].replace("http://127.0.0.1:5080", server))
+    (folder / "client.py").write_text(read_page_files("guides/python.md")["client.py"].replace("http://127.0.0.1:5080", server))
     code, text = starling("submit", "own.py", "outside.yaml", "--set", "algorithm.name=Scaffold", "--server", server)
     assert code == 2 and "the server also needs the plug-in; start it with `starling serve own.py`" in text, text
     environment = {**os.environ, "PYTHONPATH": SEARCH_PATH}

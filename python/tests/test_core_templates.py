@@ -143,7 +143,7 @@ def test_the_error_is_fed_back_once(runs):
 
 
 def test_the_guide_has_the_scaffold_of_the_example():
-    guide = read_page_files("python.md")["scaffold.py"]
+    guide = read_page_files("guides/python.md")["scaffold.py"]
     assert guide[guide.index("class Scaffold"):] in (ROOT / "examples/python/algorithms.py").read_text()
 
 

@@ -20,7 +20,7 @@ class Split(Stripes):
 
 @pytest.fixture
 def data(folder):
-    (folder / "data.py").write_text(read_page_files("python.md")["data.py"] + SPLIT)
+    (folder / "data.py").write_text(read_page_files("guides/python.md")["data.py"] + SPLIT)
     sys.modules.pop("data", None)
     importlib.invalidate_caches()
     return importlib.import_module("data")

@@ -94,7 +94,7 @@ def test_powersgd_matches_a_plain_loop(runs, home):
 
 
 def test_the_documented_powersgd_is_the_tested_one():
-    assert f"(../{EXAMPLE.relative_to(ROOT).as_posix()})" in (ROOT / "docs" / "python.md").read_text()
+    assert f"(../../{EXAMPLE.relative_to(ROOT).as_posix()})" in (ROOT / "docs/guides/python.md").read_text()
 
 
 def test_powersgd_has_one_hash_with_two_workers_and_after_resume(runs, home):

@@ -66,7 +66,7 @@ def home(tmp_path_factory):
     folder = tmp_path_factory.mktemp("methods")
     for file in [PLUG_IN, *(ROOT / "examples" / "python" / f"{name}.py" for name in (*EXAMPLES, "fedproto"))]:
         shutil.copy(file, folder)
-    (folder / "fedawe.py").write_text(read_page_files("python.md")["fedawe.py"])
+    (folder / "fedawe.py").write_text(read_page_files("guides/python.md")["fedawe.py"])
     random = np.random.default_rng(0)
     arrays = {}
     # The last client lacks the last class.

@@ -11,7 +11,7 @@ from conftest import ROOT, SEARCH_PATH, read_page_files, run_all
 
 import starling
 
-PAGES = "python.md", "tasks.md", "python-reference.md"
+PAGES = "guides/python.md", "guides/tasks.md", "reference/python-plug-ins.md"
 IMPORTS = """
 from data import Stripes
 from measured import TopTwo, WorstClass
@@ -64,7 +64,7 @@ def examples(folder):
 
 # One PyTorch version suffices for the commands, because the next test trains the model and the gossip algorithm with both.
 def test_the_commands_of_the_guide_train_and_sweep(folder):
-    blocks = re.findall(r"^```(\w*)\n(.*?)^```", (ROOT / "docs/python.md").read_text(), re.DOTALL | re.MULTILINE)
+    blocks = re.findall(r"^```(\w*)\n(.*?)^```", (ROOT / "docs/guides/python.md").read_text(), re.DOTALL | re.MULTILINE)
     environment = {**os.environ, "STARLING_PYTHON": sys.executable, "PYTHONPATH": SEARCH_PATH}
     for language, code in [*blocks, ("", STUDIES)]:
         if language:

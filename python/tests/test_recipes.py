@@ -1,4 +1,4 @@
-"""The code of docs/recipes.md with the real packages, offline."""
+"""The code of docs/guides/integrations.md with the real packages, offline."""
 
 import importlib.util
 import itertools
@@ -14,7 +14,7 @@ from conftest import ROOT, SEARCH_PATH, call, read_page_files
 
 import starling
 
-FILES = read_page_files("recipes.md")
+FILES = read_page_files("guides/integrations.md")
 
 
 def needs(*packages):
@@ -37,7 +37,7 @@ def load_runs(folder):
 
 
 def test_every_block_has_a_test():
-    assert (ROOT / "docs/recipes.md").read_text().count("```") == 2 * len(FILES)
+    assert (ROOT / "docs/guides/integrations.md").read_text().count("```") == 2 * len(FILES)
     assert list(FILES) == ["base.yaml", *(f"with_{name}.py" for name in ("pandas", "wandb", "optuna", "hydra", "onnx")), "domains.py", "domains.yaml"]
 
 

@@ -34,7 +34,7 @@ internal sealed record CoreTemplate(string Name, string ClassName, string Option
     public static string Names => string.Join(", ", All.Select(template => template.Name));
 
     /// <summary>A sentence in Markdown for the page of the built-in.</summary>
-    public string Introduction => $"To change it, start from its [Python version](../../examples/python/core/{Name}.py): "
+    public string Introduction => $"To change it, start from its [Python version](../../../examples/python/core/{Name}.py): "
         + $"`./starling new algorithm mine.py --from {Name}`.";
 
     /// <summary>Returns the template of a built-in algorithm, or null if it has none.</summary>

@@ -1,4 +1,4 @@
-"""Records a study's results, judges all claims of claims.yaml, and writes the tables of verdicts into docs/reproductions.md."""
+"""Records a study's results, judges all claims of claims.yaml, and writes the tables of verdicts into docs/concepts/reproductions.md."""
 import argparse
 import re
 from pathlib import Path
@@ -11,7 +11,7 @@ from results import locate_archives, read_results, replace_text, store_results
 from verdicts import judge_claim
 
 PAPERS = Path(__file__).resolve().parent
-PAGE = PAPERS.parents[1] / "docs" / "reproductions.md"
+PAGE = PAPERS.parents[1] / "docs" / "concepts" / "reproductions.md"
 COLUMNS = {
     "published": ["Study", "Claim", "Published", "Starling", "Verdict"],
     "scaled-down": ["Study", "Claim", "Starling", "Verdict"],
@@ -25,7 +25,7 @@ def read_studies() -> list[dict[str, Any]]:
 def link_study(study: dict[str, Any]) -> str:
     anchor = re.sub(r"[^a-z0-9 -]", "", study["title"].lower()).replace(" ", "-")
     mark = " †" if study.get("reanalysis") else ""
-    return f"[{study['title']}](../studies/papers/RESULTS.md#{anchor}){mark}"
+    return f"[{study['title']}](../../studies/papers/RESULTS.md#{anchor}){mark}"
 
 
 def render_table(studies: list[dict[str, Any]], columns: list[str]) -> str:

@@ -10,7 +10,7 @@ public sealed class DependencyTests
     {
         var packages = XDocument.Parse(SourceTree.Read("Directory.Packages.props"))
             .Descendants("PackageVersion").Select(node => (string)node.Attribute("Include")!);
-        var explained = File.ReadLines(Path.Combine(SourceTree.Root, "docs/dependencies.md"))
+        var explained = File.ReadLines(Path.Combine(SourceTree.Root, "docs/reference/dependencies.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .SelectMany(line => line.Split('|')[1].Split('`').Where((_, i) => i % 2 == 1));
 

@@ -1,6 +1,6 @@
 namespace Starling.Client.Tests;
 
-/// <summary>The pictures in docs/dashboard.md: with UPDATE_SNAPSHOTS=1 they are made anew.</summary>
+/// <summary>The pictures in docs/guides/dashboard.md: with UPDATE_SNAPSHOTS=1 they are made anew.</summary>
 [Slow]
 public sealed class PagePictureTests : IDisposable
 {

@@ -1,10 +1,10 @@
 namespace Starling.Client.Tests;
 
-/// <summary>The scripts of examples/python, of docs/models.md and of the min-max game do what they say.</summary>
+/// <summary>The scripts of examples/python, of docs/reference/models.md and of the min-max game do what they say.</summary>
 [Slow]
 public sealed class PythonExamplesTests : IDisposable
 {
-    private const string ModelsPage = "docs/models.md";
+    private const string ModelsPage = "docs/reference/models.md";
     private const string GamePage = "examples/min-max-game/README.md";
 
     private readonly TempFolder _folder = new();

@@ -23,7 +23,7 @@ public sealed class ReadmeTests
     [Fact]
     public void EveryPartition_StandsInItsPage()
     {
-        var page = SourceTree.Read("docs/data.md");
+        var page = SourceTree.Read("docs/guides/data.md");
 
         Assert.All(Catalogue.BuiltIn.Partitions, kind => Assert.Contains($"| `{kind.Name}` |", page, StringComparison.Ordinal));
     }

@@ -1,4 +1,4 @@
-"""Generates docs/commands.md from the help texts, which SnapshotTests keeps equal to the tool's."""
+"""Generates docs/reference/commands.md from the help texts, which SnapshotTests keeps equal to the tool's."""
 
 import re
 from collections.abc import Iterator

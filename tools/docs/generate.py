@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Generates the command, HTTP and Python references in docs/."""
+"""Generates the command, HTTP and Python references in docs/reference."""
 
 import argparse
 import sys
@@ -19,12 +19,12 @@ def main() -> None:
     parser.add_argument("--only", nargs="+", choices=RENDERERS, default=list(RENDERERS), help="the pages; http-api starts a temporary server")
     options = parser.parse_args()
     for page in options.only:
-        path = DOCS / f"{page}.md"
+        path = DOCS / "reference" / f"{page}.md"
         text = f"{RENDERERS[page]()}\n{NOTICE}\n"
         if not options.check:
             path.write_text(text, encoding="utf-8", newline="\n")
         elif not path.exists() or read_text(path) != text:
-            raise DocumentationError(f"docs/{path.name} is out of date. Run tools/docs/generate.py.")
+            raise DocumentationError(f"docs/reference/{path.name} is out of date. Run tools/docs/generate.py.")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Generates docs/http-api.md from the server's OpenAPI description."""
+"""Generates docs/reference/http-api.md from the server's OpenAPI description."""
 
 import json
 from collections.abc import Iterator

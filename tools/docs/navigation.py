@@ -12,13 +12,13 @@ Group = dict[str, list[Entry]]
 def read_navigation() -> list[Entry | Group]:
     """Return MkDocs' `nav`. Raises DocumentationError if the index lacks or misnames a page of docs/."""
     navigation: list[Entry | Group] = [{"Home": "index.md"}]
-    unlisted = {page.name for page in DOCS.glob("*.md")} - {"index.md"}
+    unlisted = {page.relative_to(DOCS).as_posix() for page in DOCS.glob("*/*.md")}
     _, *sections = read_text(DOCS / "index.md").split("\n## ")
     for section in sections:
         entries = []
         for title, link in re.findall(r"^\| \[(.+?)\]\((.+?)\)", section, re.MULTILINE):
             page = (DOCS / link).resolve()
-            if page.parent == DOCS and f"# {title}" not in read_text(page).splitlines():
+            if page.is_relative_to(DOCS) and f"# {title}" not in read_text(page).splitlines():
                 raise DocumentationError(f'docs/index.md calls {link} "{title}". Use the title of the page instead.')
             entries.append({title: locate_on_site(page).as_posix()})
             unlisted.discard(link)

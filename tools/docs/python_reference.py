@@ -1,4 +1,7 @@
-"""Generates docs/python-api.md. It parses the package instead of importing it, because attribute docstrings exist only in the source."""
+"""Generates docs/reference/python-api.md.
+
+It parses the package instead of importing it, because attribute docstrings exist only in the source.
+"""
 
 import ast
 import functools

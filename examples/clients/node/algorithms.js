@@ -1,4 +1,4 @@
-// The client's side of six algorithms, with the symbols of docs/wire-format.md.
+// The client's side of six algorithms, with the symbols of docs/reference/wire-format.md.
 //
 // Each function takes a context (see Participant) and the client state, which is {} at first. It returns the bytes to upload and the new
 // state, and leaves the old state unchanged, because the server may discard the reply.

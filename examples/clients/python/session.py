@@ -1,4 +1,4 @@
-"""One connection to the server. It exchanges the messages that docs/wire-format.md specifies."""
+"""One connection to the server. It exchanges the messages that docs/reference/wire-format.md specifies."""
 
 import asyncio
 import contextlib

@@ -47,7 +47,7 @@ internal sealed class OptEx(RuntimeSettings settings, Optimizer optimizer, int h
             "The server's computation takes no simulated time.",
             "The paper claims √N times fewer rounds. On the digits, this holds at a fixed small learning rate. At the best learning rate, "
                 + "averaging the gradients with `dsgd` is as fast, and Adam with a large rate and many workers may not converge. See "
-                + "[the example](../../examples/optex/README.md).",
+                + "[the example](../../../examples/optex/README.md).",
         ],
     };
 

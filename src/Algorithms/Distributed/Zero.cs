@@ -62,7 +62,7 @@ internal sealed class Zero(ZeroLayout layout, Optimizer optimizer, int microBatc
                 + "overlap with computation, and the memory that sharding saves is not simulated.",
             "DeepSpeed differs in four ways: it forms blocks per tensor, does not round the gradients of one-dimensional tensors, "
                 + "rounds the weights again for the backward pass, and divides the quantized sum only by the number of nodes.",
-            "[The example](../../examples/zero/README.md) measures traffic, accuracy and time on a slow and a fast network.",
+            "[The example](../../../examples/zero/README.md) measures traffic, accuracy and time on a slow and a fast network.",
         ],
     };
 

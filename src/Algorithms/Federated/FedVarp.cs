@@ -39,7 +39,7 @@ internal sealed class FedVarp(double serverRate, double alpha)
             "With `alpha` below 1, each memory is a moving average: y_i ← y_i + α (Δ_i − y_i). This is Discover (Tondji et al., 2021) "
                 + "with one cluster per client, and without its QHM and IGT variants. Its trajectories match an independent "
                 + "implementation, but the rule has not been compared with the paper's text or with code by its authors. "
-                + "[The example](../../examples/discover/README.md) shows when it helps.",
+                + "[The example](../../../examples/discover/README.md) shows when it helps.",
         ],
     };
 

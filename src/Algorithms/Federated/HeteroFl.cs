@@ -28,7 +28,7 @@ internal sealed class HeteroFl(Problem problem, Weighting weighting, bool scales
                 + "model.",
             "The authors also use static batch normalisation and mask the classes that a client lacks. Neither is implemented. For their "
                 + "gradient clipping, set `local.clip_norm`.",
-            "[The example](../../examples/sub-models/README.md) measures the saving in time and bytes.",
+            "[The example](../../../examples/sub-models/README.md) measures the saving in time and bytes.",
         ],
     };
 
@@ -45,7 +45,7 @@ internal sealed class HeteroFl(Problem problem, Weighting weighting, bool scales
             .. SharedDetails,
             "The authors' code weights some tensors by the order of the participants. Starling weights all tensors alike.",
             "The paper reports higher accuracy than HeteroFL. On the digits, this advantage does not appear: see "
-                + "[the example](../../examples/sub-models/README.md).",
+                + "[the example](../../../examples/sub-models/README.md).",
         ],
     };
 

@@ -44,7 +44,7 @@ internal sealed class Ifca(int clusters, Weighting weighting)
             "In simulated time, the choice adds k·n_i forward passes to a client's work, each a third of a gradient.",
             SeveralModels.Rejected,
             "With as many models as groups, two groups may end up sharing a model. Use more models than you expect groups: see "
-                + "[the example](../../examples/clustered-data/README.md).",
+                + "[the example](../../../examples/clustered-data/README.md).",
         ],
     };
 

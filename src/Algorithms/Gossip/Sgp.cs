@@ -32,7 +32,7 @@ internal sealed class Sgp(int gossipSteps) : IGossipAlgorithm<PushState, PushSta
             "Momentum, clipping and weight decay act on z_i, as in `dfedavg`. `local.optimizer` is rejected.",
             "A sender keeps the share that it would have sent to an absent node, so the weights always sum to the number of nodes.",
             "Long absences make some weights very small, and the steps of those nodes very large. A weight is kept at 1e-30 or more. "
-                + "See [directed graphs](../topologies.md#stochastic-gradient-push).",
+                + "See [directed graphs](../../guides/topologies.md#stochastic-gradient-push).",
         ],
     };
 

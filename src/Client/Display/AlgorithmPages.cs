@@ -2,12 +2,12 @@ using System.Text;
 
 namespace Starling.Client.Display;
 
-/// <summary>docs/algorithms.md, a page for each algorithm and docs/experiment-file.md: everything that the catalogue knows.</summary>
+/// <summary>Generates the pages of docs/reference that describe the algorithms and the experiment file.</summary>
 internal static class AlgorithmPages
 {
     private const string Head =
         """
-        <!-- Written by `./starling algorithms --pages docs`; change the entry beside the class of the algorithm instead. -->
+        <!-- Written by `./starling algorithms --pages docs/reference`; change the entry beside the class of the algorithm instead. -->
 
         # Algorithms
 
@@ -20,16 +20,16 @@ internal static class AlgorithmPages
         Neither is differentially private SGD (DP-SGD), which you configure in [`local.privacy`](experiment-file.md#localprivacy).
 
         Some methods are sections of [the experiment file](experiment-file.md) that you combine with an algorithm. FedBuff (buffered
-        asynchronous aggregation) is `schedule: { kind: buffered }`; see [simulated time](simulated-time.md). Other sections configure
-        [optimisers](experiment-file.md#localoptimizer), [learning-rate schedules](experiment-file.md#localschedule),
+        asynchronous aggregation) is `schedule: { kind: buffered }`; see [simulated time](../guides/simulated-time.md).
+        Other sections configure [optimisers](experiment-file.md#localoptimizer), [learning-rate schedules](experiment-file.md#localschedule),
         [curricula](experiment-file.md#localcurriculum), [adversarial training](experiment-file.md#localadversarial),
         [differentially private gradients](experiment-file.md#localprivacy),
         [Byzantine-robust aggregation](experiment-file.md#aggregation) and [attacks](experiment-file.md#attack).
         The [compatibility table](compatibility.md) shows which algorithm supports which of them.
 
         Three more methods are options: Discover is `alpha` of [`fedvarp`](algorithms/fedvarp.md), tpSGD is
-        [`model.targets`](../examples/tpsgd/README.md#training-without-backpropagation), and
-        [private SpiderBoost](privacy.md#private-spiderboost) is a
+        [`model.targets`](../../examples/tpsgd/README.md#training-without-backpropagation), and
+        [private SpiderBoost](../guides/privacy.md#private-spiderboost) is a
         kind of `local.privacy`.
 
         ## How the algorithms were checked
@@ -44,7 +44,7 @@ internal static class AlgorithmPages
         - **Algebra**: a test checks an invariant, or rounds that are written out step by step.
 
         Trajectories must match within a tolerance for rounding. They are stored with their sources in
-        [tests/golden](../tests/golden/README.md). Identities and algebra alone are weaker evidence than a trajectory.
+        [tests/golden](../../tests/golden/README.md). Identities and algebra alone are weaker evidence than a trajectory.
 
         ## Message sizes
 
@@ -182,13 +182,13 @@ internal static class AlgorithmPages
         // A user's program has its algorithms in a file that only the user knows.
         var isOurs = !AlgorithmFacts.IsPlugIn(entry);
         var source = isOurs ? entry.File : $"class {entry.Implementation.Name}";
-        var text = new StringBuilder($"<!-- Written by `./starling algorithms --pages docs`; change {source} instead. -->\n\n");
+        var text = new StringBuilder($"<!-- Written by `./starling algorithms --pages docs/reference`; change {source} instead. -->\n\n");
         text.Append($"# {entry.Title}\n\n");
         if (entry.Description != "")
             text.Append($"{entry.Description}\n\n");
         if (AlgorithmSymbols.Notation(entry) is { Length: > 0 } notation)
             text.Append($"{notation}\n\n");
-        text.Append($"{Citation(entry)}. The implementation is in {(isOurs ? $"[{source}](../../{source})" : source)}.\n\n");
+        text.Append($"{Citation(entry)}. The implementation is in {(isOurs ? $"[{source}](../../../{source})" : source)}.\n\n");
         text.Append("```\n./starling run examples/quickstart.yaml");
         text.Append(string.Concat(Sets(entry).Select(set => $" \\\n  --set \"{set}\""))).Append("\n```\n\n");
         if (isOurs && CoreTemplate.Find(entry.Name) is { } template)

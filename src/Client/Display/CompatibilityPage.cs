@@ -2,12 +2,12 @@ using System.Text;
 
 namespace Starling.Client.Display;
 
-/// <summary>Generates docs/compatibility.md by loading a small experiment for each algorithm and feature.</summary>
+/// <summary>Generates docs/reference/compatibility.md by loading a small experiment for each algorithm and feature.</summary>
 internal static class CompatibilityPage
 {
     private const string Head =
         """
-        <!-- Written by `./starling algorithms --pages docs`; change the entry beside the class of the algorithm instead. -->
+        <!-- Written by `./starling algorithms --pages docs/reference`; change the entry beside the class of the algorithm instead. -->
 
         # Which algorithms support which features
 

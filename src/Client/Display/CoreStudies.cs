@@ -48,6 +48,6 @@ internal static class CoreStudies
         if (!_studies.TryGetValue(algorithm, out var study))
             return "";
         return $"\n## Study and recommended settings\n\n{study.Findings} "
-            + $"[Reproductions](../reproductions.md#{study.Anchor}) has the settings and the results.\n\n{study.Settings}\n";
+            + $"[Reproductions](../../concepts/reproductions.md#{study.Anchor}) has the settings and the results.\n\n{study.Settings}\n";
     }
 }

@@ -1,6 +1,6 @@
 namespace Starling.Client.Display;
 
-/// <summary>The column "checked against" of docs/algorithms.md.</summary>
+/// <summary>The column "checked against" of docs/reference/algorithms.md.</summary>
 internal static class EvidenceText
 {
     private static readonly (Evidence Kind, string Name)[] _names =

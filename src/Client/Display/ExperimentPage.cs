@@ -1,6 +1,6 @@
 namespace Starling.Client.Display;
 
-/// <summary>docs/experiment-file.md: every section and every key that an experiment file may have.</summary>
+/// <summary>docs/reference/experiment-file.md: every section and every key that an experiment file may have.</summary>
 internal static partial class ExperimentPage
 {
     /// <summary>The page's text, with a table of keys wherever it has the path of a section between double braces.</summary>

@@ -1,8 +1,8 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// What an <see cref="AggregatorGrain"/> is doing, as drawn in docs/architecture.md. Each transition creates a new object, so work that
-/// resumes after an await can tell by comparing references whether a call has interrupted it.
+/// What an <see cref="AggregatorGrain"/> is doing, as drawn in docs/concepts/architecture.md. Each transition creates a new object,
+/// so work that resumes after an await can tell by comparing references whether a call has interrupted it.
 /// </summary>
 internal abstract class AggregatorState
 {

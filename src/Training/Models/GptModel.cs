@@ -54,7 +54,7 @@ internal static class GptModel
             v.Reject("model.width", fault);
         v.Forbid("gpt has no native kernel for per-sample clipping; remove it, or use dp_fedavg (client-level)", "local.privacy");
         if (v.Get<string>("device") != "cpu")
-            v.Forbid("gpt runs only on the CPU; use cpu or auto, or write the model in PyTorch (docs/tasks.md)", "device");
+            v.Forbid("gpt runs only on the CPU; use cpu or auto, or write the model in PyTorch (docs/guides/tasks.md)", "device");
     }
 
     private static string? WidthFault(long width, long heads) =>

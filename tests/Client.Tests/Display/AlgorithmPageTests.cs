@@ -17,8 +17,8 @@ public sealed partial class AlgorithmPageTests
 
         Assert.Equal(ExitCode.Done, code);
         Assert.True(
-            Texts(folder.Path).SequenceEqual(Texts(Path.Combine(SourceTree.Root, "docs"))),
-            "The pages are not what the catalogue says; write them again with `./starling algorithms --pages docs`.");
+            Texts(folder.Path).SequenceEqual(Texts(Path.Combine(SourceTree.Root, "docs/reference"))),
+            "The pages are not what the catalogue says; write them again with `./starling algorithms --pages docs/reference`.");
     }
 
     // The command of the page, for two rounds.
@@ -28,7 +28,7 @@ public sealed partial class AlgorithmPageTests
     public async Task CommandOfAnAlgorithm_Runs(string name)
     {
         using var folder = new TempFolder();
-        var code = CodeBlock.In($"docs/algorithms/{name}.md").Single().Code.Replace("\\\n", "", StringComparison.Ordinal);
+        var code = CodeBlock.In($"docs/reference/algorithms/{name}.md").Single().Code.Replace("\\\n", "", StringComparison.Ordinal);
         var words = Word().Matches(code).Select(word => word.Value.Trim('"')).ToArray();
         Assert.Equal(["./starling", "run", "examples/quickstart.yaml"], words[..3]);
 

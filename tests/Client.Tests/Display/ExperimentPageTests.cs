@@ -5,10 +5,10 @@ using Starling.Experiments.Writing;
 
 namespace Starling.Client.Tests.Display;
 
-/// <summary>docs/experiment-file.md has every key of the schema once, and its examples run. AlgorithmPageTests compare its text.</summary>
+/// <summary>docs/reference/experiment-file.md has every key of the schema once, and its examples run. AlgorithmPageTests compare its text.</summary>
 public sealed partial class ExperimentPageTests
 {
-    private const string Page = "docs/experiment-file.md";
+    private const string Page = "docs/reference/experiment-file.md";
 
     // By heading, the lines below it.
     private static readonly Dictionary<string, string[]> _sections = SourceTree.Read(Page).Split("\n## ")

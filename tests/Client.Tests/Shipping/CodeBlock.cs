@@ -7,7 +7,7 @@ namespace Starling.Client.Tests.Shipping;
 /// <param name="Code">Its lines.</param>
 internal sealed record CodeBlock(string Page, int Line, string Language, string Code)
 {
-    public const string LibraryPage = "docs/extending.md";
+    public const string LibraryPage = "docs/guides/csharp.md";
 
     private const string FileMark = "# file: ";
     private const string LibraryHeading = "## Use Starling as a library";
@@ -17,8 +17,8 @@ internal sealed record CodeBlock(string Page, int Line, string Language, string 
     /// python/tests/test_page.py.
     /// </summary>
     public static IEnumerable<string> Pages => Below("docs").Concat(Below("examples")).Prepend("README.md")
-        .Where(page => page is not ("docs/models.md" or "docs/python.md")
-            && !page.StartsWith("docs/algorithms/", StringComparison.Ordinal));
+        .Where(page => page is not ("docs/reference/models.md" or "docs/guides/python.md")
+            && !page.StartsWith("docs/reference/algorithms/", StringComparison.Ordinal));
 
     /// <summary>The blocks of the section on Starling as a library, which ends its page. ShippedPackages runs them.</summary>
     public static IEnumerable<CodeBlock> OfLibrary => ParseBlocks(LibraryPage, SourceTree.Read(LibraryPage)).Skip(In(LibraryPage).Count());

@@ -5,7 +5,7 @@ namespace Starling.Client.Tests.Shipping;
 /// <summary>Repeats the studies of the page on the core algorithms. DocumentsTests runs their short form.</summary>
 public sealed partial class CorePageTests
 {
-    public const string Page = "docs/core-algorithms.md";
+    public const string Page = "docs/guides/core-algorithms.md";
 
     [Exhaustive]
     [Theory]

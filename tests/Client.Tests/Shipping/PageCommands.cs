@@ -73,7 +73,7 @@ internal static partial class PageCommands
         }
 
         var searchPath = $"{Path.GetDirectoryName(TestPython.Interpreter)}:{Environment.GetEnvironmentVariable("PATH")}";
-        if (page is "README.md" or "docs/tutorial.md")
+        if (page is "README.md" or "docs/start/tutorial.md")
         {
             File.WriteAllText(Path.Combine(directory, "page.sh"), Script(page));
             using var terminal = new PseudoTerminal(directory, $"PATH='{searchPath}' exec unshare {string.Join(' ', _namespaces.Value)} bash page.sh");

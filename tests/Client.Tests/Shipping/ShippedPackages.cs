@@ -1,6 +1,6 @@
 namespace Starling.Client.Tests.Shipping;
 
-/// <summary>The installed tool and a program on the packages, made once by the commands of docs/extending.md.</summary>
+/// <summary>The installed tool and a program on the packages, made once by the commands of docs/guides/csharp.md.</summary>
 public sealed class ShippedPackages : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -99,12 +99,12 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
     public void TheExampleProject_TrainsAndPredicts_AndTheComponentsOfTheReferenceCompileInIt()
     {
         var blocks = CodeBlock.In(CodeBlock.LibraryPage).ToArray();
-        var reference = CodeBlock.In("docs/csharp-reference.md").ToArray();
+        var reference = CodeBlock.In("docs/reference/csharp-components.md").ToArray();
         var components = reference.Where(block => block.Code.Contains("namespace Starling.", StringComparison.Ordinal)).ToArray();
         foreach (var block in components.Append(reference[^1]))
             _folder.Write($"Line{block.Line}.cs", Regex.Replace(block.Code, "namespace .*", ""));
 
-        var remedy = Regex.Match(File.ReadAllText(SourceTree.Path("docs/troubleshooting.md")), "put `(.*;)` at its start");
+        var remedy = Regex.Match(File.ReadAllText(SourceTree.Path("docs/guides/troubleshooting.md")), "put `(.*;)` at its start");
         Assert.True(remedy.Success);
         _folder.Write("Remedy.cs", $"internal static class Remedy {{ public static void Apply() {{ {remedy.Groups[1].Value} }} }}");
 

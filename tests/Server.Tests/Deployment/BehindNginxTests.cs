@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.Deployment;
 
-/// <summary>A server behind nginx, as docs/operations.md sets it up.</summary>
+/// <summary>A server behind nginx, as docs/deploy/operations.md sets it up.</summary>
 [Slow]
 public sealed class BehindNginxTests : IDisposable
 {
@@ -65,7 +65,7 @@ public sealed class BehindNginxTests : IDisposable
     }
 
     private static string Documented() =>
-        File.ReadAllText(Path.Combine(SourceTree.Root, "docs/operations.md")).Split("```nginx\n")[1].Split("```")[0];
+        File.ReadAllText(Path.Combine(SourceTree.Root, "docs/deploy/operations.md")).Split("```nginx\n")[1].Split("```")[0];
 
     private static SocketsHttpHandler Trusting() => new()
     {

@@ -11,7 +11,7 @@ public sealed class ClusterGuideTests
     [Fact]
     public void ThirdSilo_IsLikeTheSecond_WithItsOwnAddressAndNoPorts()
     {
-        var service = FindCode("cluster", "hostname: silo-3")["text".Length..];
+        var service = FindCode("hostname: silo-3")["text".Length..];
         var edited = SourceTree.Read(Cluster).Replace("\nservices:", $"\nservices:{service}");
         var second = Services(Cluster)["silo-2"];
         second.Children.Remove("ports");
@@ -20,7 +20,7 @@ public sealed class ClusterGuideTests
     }
 
     [Fact]
-    public void PythonStudy_WritesToTheDataVolume() => Assert.Contains("--out /data/", FindCode("cluster", "admin run net.py"));
+    public void PythonStudy_WritesToTheDataVolume() => Assert.Contains("--out /data/", FindCode("admin run net.py"));
 
     [LinuxFact]
     public void RemedyForAStrictUmask_OpensEveryMount_ButNoSecret()
@@ -30,7 +30,7 @@ public sealed class ClusterGuideTests
             .Select(volume => volume.Split(':')[0]).Where(source => source.StartsWith("./deploy/", StringComparison.Ordinal)));
         shell.Run($"tar -C '{SourceTree.Root}' -c --exclude=secrets deploy | tar -x; mkdir deploy/secrets; chmod -R go= deploy");
 
-        shell.Run(FindCode("cluster", "chmod -R"));
+        shell.Run(FindCode("chmod -R"));
 
         Assert.Equal("", shell.Run($"find {mounts} ! -perm -o=r -o -type d ! -perm -o=x"));
         Assert.Equal("700\n", shell.Run("stat -c %a deploy/secrets"));
@@ -40,7 +40,7 @@ public sealed class ClusterGuideTests
     public void FailedBackup_KeepsTheEarlierDump()
     {
         using var shell = new SecretsContainer();
-        var backup = FindCode("cluster", "database pg_dump");
+        var backup = FindCode("database pg_dump");
 
         shell.Run($"date() {{ echo first; }}; docker() {{ echo dump; }}; {backup}");
         shell.Run($"date() {{ echo second; }}; docker() {{ [[ $2 == cp ]]; }}; {backup}", exitCode: 1);
@@ -48,6 +48,6 @@ public sealed class ClusterGuideTests
         Assert.Contains("dump\n", shell.ReadAll("backup").Values);
     }
 
-    private static string FindCode(string page, string part) =>
-        Assert.Single(SourceTree.Read($"docs/{page}.md").Split('`'), code => code.Contains(part));
+    private static string FindCode(string part) =>
+        Assert.Single(SourceTree.Read("docs/deploy/compose.md").Split('`'), code => code.Contains(part));
 }

@@ -10,6 +10,6 @@ public sealed class WireFormatPageTests
     {
         var indices = new RandomKey(Seed: 1, Round: 2, Client: 3).Stream(Purpose.Compression).NextSample(1000, 5);
 
-        Assert.Contains($"the indices are {string.Join(", ", indices)}.", SourceTree.Read("docs/wire-format.md"));
+        Assert.Contains($"the indices are {string.Join(", ", indices)}.", SourceTree.Read("docs/reference/wire-format.md"));
     }
 }

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Starling.Simulation.Tests.Experiments;
 
-/// <summary>docs/data-formats.md, docs/output-files.md, the schema and what runs write name the same keys, arrays and columns.</summary>
+/// <summary>docs/reference/data-formats.md, docs/reference/output-files.md, the schema and what runs write name the same keys, arrays and columns.</summary>
 [Slow]
 public sealed partial class DataFormatsPageTests : IDisposable
 {
@@ -37,7 +37,7 @@ public sealed partial class DataFormatsPageTests : IDisposable
         foreach (var (_, format) in FormatsOf(ExperimentSchema.Root(Catalogue.BuiltIn), ""))
         {
             var arrays = format.Arrays.Count == 0 ? "" : $"Arrays: {string.Join(", ", format.Arrays)}. ";
-            Assert.Contains($"{arrays}See docs/data-formats.md#{format.Section}.", schema);
+            Assert.Contains($"{arrays}See docs/reference/data-formats.md#{format.Section}.", schema);
         }
 
         // One name, two meanings: only the case says which.
@@ -128,10 +128,10 @@ public sealed partial class DataFormatsPageTests : IDisposable
     private static Dictionary<string, string> ReadSections()
     {
         var root = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(root, "docs", "data-formats.md")))
-            root = Path.GetDirectoryName(root) ?? throw new InvalidOperationException("There is no docs/data-formats.md above the tests.");
+        while (!File.Exists(Path.Combine(root, "docs", "reference", "data-formats.md")))
+            root = Path.GetDirectoryName(root) ?? throw new InvalidOperationException("There is no docs/reference/data-formats.md above the tests.");
         string[] pages = ["data-formats.md", "output-files.md"];
-        var sections = pages.SelectMany(page => File.ReadAllText(Path.Combine(root, "docs", page)).Split("\n## ").Skip(1));
+        var sections = pages.SelectMany(page => File.ReadAllText(Path.Combine(root, "docs", "reference", page)).Split("\n## ").Skip(1));
         return sections.ToDictionary(text => text[..text.IndexOf('\n', StringComparison.Ordinal)].Trim());
     }
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>The examples of docs/csharp-reference.md run as built-in components do, and the pages show the code that is compiled.</summary>
+/// <summary>The examples of docs/reference/csharp-components.md run as built-in components do, and the pages show the code that is compiled.</summary>
 [Slow]
 public sealed partial class ExtendingTests : IDisposable
 {
@@ -81,7 +81,7 @@ public sealed partial class ExtendingTests : IDisposable
         string[] sets = ["participation.kind=round-robin", "algorithm.name=dfedavg", "topology.kind=ring"];
 
         Assert.EndsWith(error, Assert.Throws<InputException>(() => Parse(sets)).Message);
-        Assert.Contains(error, SourceTree.Read("docs/csharp-reference.md"));
+        Assert.Contains(error, SourceTree.Read("docs/reference/csharp-components.md"));
     }
 
     [Fact]
@@ -115,8 +115,8 @@ public sealed partial class ExtendingTests : IDisposable
     public void Page_ShowsTheExamplesAsTheyAreCompiled()
     {
         // ShippedToolTests compiles the code of each page's last section.
-        var page = SourceTree.Read("docs/extending.md").Split("## Use Starling as a library")[0]
-            + SourceTree.Read("docs/csharp-reference.md").Split("## Namespaces")[0];
+        var page = SourceTree.Read("docs/guides/csharp.md").Split("## Use Starling as a library")[0]
+            + SourceTree.Read("docs/reference/csharp-components.md").Split("## Namespaces")[0];
         var blocks = Block().Matches(page);
         var examples = Directory.GetFiles(Path.Combine(SourceTree.Root, Folder)).Select(Path.GetFileName).ToHashSet();
 

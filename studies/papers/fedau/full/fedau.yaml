@@ -5,7 +5,7 @@
 # Our choices: the clients have exactly equal sizes, whereas the authors' have roughly equal sizes. Each image gets its own
 # crop and flip, whereas the authors draw one per batch. The training loss is measured on one client.
 #
-# The study fedau-cnn runs this setting with another seed and fewer evaluations. docs/reproductions.md has its result.
+# The study fedau-cnn runs this setting with another seed and fewer evaluations. docs/concepts/reproductions.md has its result.
 name: fedau-full
 seed: 1
 rounds: 10000

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.External.NodeJs;
 
-/// <summary>The Node.js client shares no code with the simulator, so their agreement also checks docs/wire-format.md.</summary>
+/// <summary>The Node.js client shares no code with the simulator, so their agreement also checks docs/reference/wire-format.md.</summary>
 public sealed class NodeClientTests(NodeSites sites) : IClassFixture<NodeSites>
 {
     private const double Tolerance = 1e-5;

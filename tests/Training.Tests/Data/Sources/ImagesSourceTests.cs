@@ -204,8 +204,8 @@ public sealed class ImagesSourceTests : IDisposable
         Write(first, Png(1, 1, 1, 0));
         Write(second, Png(1, 1, 1, 0));
 
-        Refusal.Says("use a PyTorch Dataset or a task. See the recipe in docs/recipes.md#image-domains.", () => Load());
-        Assert.Contains("## Image domains", File.ReadAllLines(SourceTree.Path("docs/recipes.md")));
+        Refusal.Says("use a PyTorch Dataset or a task. See the recipe in docs/guides/integrations.md#image-domains.", () => Load());
+        Assert.Contains("## Image domains", File.ReadAllLines(SourceTree.Path("docs/guides/integrations.md")));
     }
 
     [Fact]
