@@ -21,9 +21,9 @@ internal static class AlgorithmPages
 
         Some methods are sections of [the experiment file](experiment-file.md) that you combine with an algorithm. FedBuff (buffered
         asynchronous aggregation) is `schedule: { kind: buffered }`; see [simulated time](../guides/simulated-time.md).
-        Other sections configure [optimisers](experiment-file.md#localoptimizer), [learning-rate schedules](experiment-file.md#localschedule),
-        [curricula](experiment-file.md#localcurriculum), [adversarial training](experiment-file.md#localadversarial),
-        [differentially private gradients](experiment-file.md#localprivacy),
+        Other sections configure [optimisers](experiment-file.md#localoptimizer),
+        [learning-rate schedules](experiment-file.md#localschedule), [curricula](experiment-file.md#localcurriculum),
+        [adversarial training](experiment-file.md#localadversarial), [differentially private gradients](experiment-file.md#localprivacy),
         [Byzantine-robust aggregation](experiment-file.md#aggregation) and [attacks](experiment-file.md#attack).
         The [compatibility table](compatibility.md) shows which algorithm supports which of them.
 

@@ -4,7 +4,7 @@ namespace Starling.Server.Rounds;
 
 /// <summary>
 /// The finished rounds of an experiment, in little memory. Its items lack <see cref="Commit.Details"/>. In a long run without external
-/// clients, they also lack the arrays of the participants, so use <see cref="ReadUpdates"/> for those. Not thread-safe.
+/// clients, they also lack the arrays of the participants, so use <see cref="ReadUpdates(int)"/> for those. Not thread-safe.
 /// </summary>
 /// <param name="hasExternalClients">Whether the items keep their arrays, which the summaries of sites need.</param>
 internal sealed class CommitLog(ExperimentStore store, string id, bool hasExternalClients) : IReadOnlyList<Commit>

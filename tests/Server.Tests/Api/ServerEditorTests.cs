@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
-using Starling.Server.Tests.Storage;
 using Xunit;
 
 namespace Starling.Server.Tests.Api;

@@ -1,4 +1,3 @@
-using Starling.Server.Tests.Storage;
 using Xunit;
 
 namespace Starling.Server.Tests.Rounds;

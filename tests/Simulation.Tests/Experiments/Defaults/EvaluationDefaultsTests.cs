@@ -1,4 +1,3 @@
-using Starling.Runs.Keys;
 using Starling.Runs.Studies.Comparisons;
 using Starling.Runs.Studies.Records;
 

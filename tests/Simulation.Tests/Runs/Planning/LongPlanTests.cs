@@ -1,5 +1,3 @@
-using Starling.Runs.Planning;
-
 namespace Starling.Simulation.Tests.Runs.Planning;
 
 /// <summary>A plan simulates a bounded number of rounds, and extrapolates the others.</summary>
