@@ -45,7 +45,7 @@ function listColumns(summaries, isValidation) {
 
   // A tuning run is told apart by a tuned key, too. Outside a study, the name already says what differs.
   const hasSettings = readable.some(({ runs }) => runs[0].study);
-  const leading = keys.splice(0, isValidation ? LEADING_KEYS + 1 : hasSettings ? LEADING_KEYS : 0);
+  const leading = isValidation || hasSettings ? keys.splice(0, LEADING_KEYS + Number(isValidation)) : [];
   return [
     NAME_COLUMN, ...leading, ...main.slice(0, width), ROUNDS_COLUMN, SEEDS_COLUMN, ...keys, ...others.flatMap(pair => pair.slice(0, width)),
     best, ...LAST_COLUMNS, STATE_COLUMN,

@@ -19,7 +19,8 @@ function tilesOf(run, views, curves) {
     ...staleness === undefined ? time : [],
     [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "wall time"],
   ];
-  return element("div", "", { class: "tiles" }, ...tiles.map(([value, name]) => element("div", "", {}, element("b", value), element("span", name))));
+  const boxes = tiles.map(([value, name]) => element("div", "", {}, element("b", value), element("span", name)));
+  return element("div", "", { class: "tiles" }, ...boxes);
 }
 
 function listResultTiles(run) {
@@ -28,7 +29,8 @@ function listResultTiles(run) {
   const describe = ({ measure, title }) => run.estimated?.includes(measure) || measure.includes(":") ? title : `${title}, last quarter`;
   const own = results.find(result => result.measure === run.measure && !result.measure.includes(":"));
   const final = own && run.final !== null ? [[formatResult(run.final, own), `${run.final_hash ? "final" : "latest"} ${own.title}`]] : [];
-  return [...final, ...results.filter(({ mean }) => Number.isFinite(mean)).map(result => [formatResult(result.mean, result), describe(result)])];
+  const scored = results.filter(({ mean }) => Number.isFinite(mean));
+  return [...final, ...scored.map(result => [formatResult(result.mean, result), describe(result)])];
 }
 
 function showHeading(run) {
@@ -47,8 +49,7 @@ document.querySelector("#title a").addEventListener("click", event => {
   download(`/${shown.value}/report`, "report.html").catch(tell);
 });
 
-// One of the chosen runs is shown with its clients, data, links and times.
-async function showDetails(wanted) {
+function fillRunMenu(wanted) {
   const names = runNames(arms(wanted));
   const key = JSON.stringify([wanted.map(run => run.id), names]);
   if (shown.dataset.key !== key) {
@@ -57,7 +58,11 @@ async function showDetails(wanted) {
     shown.value = wanted.some(run => run.id === before) ? before : wanted[0]?.id;
     shown.dataset.key = key;
   }
+}
 
+// One of the chosen runs is shown with its clients, data, links and times.
+async function showDetails(wanted) {
+  fillRunMenu(wanted);
   document.getElementById("details").hidden = wanted.length === 0;
   document.getElementById("details").classList.toggle("one-run", wanted.length === 1);
   // The warnings of a single experiment belong above its curves. A comparison has them with its table.
@@ -102,7 +107,8 @@ async function showDetails(wanted) {
 
 // Chooses again in new views what was chosen in those before.
 function choose(place, name, value) {
-  const input = [...place.querySelectorAll("input")].find(input => input.name === name && (input.type === "range" || input.value === value));
+  const input = [...place.querySelectorAll("input")]
+    .find(input => input.name === name && (input.type === "range" || input.value === value));
   if (input?.type === "radio")
     input.click();
   else if (input) {

@@ -21,7 +21,8 @@ function summariseExperiment(runs, matching) {
   const numbers = experiments.rows[group];
   // A study has columns for its settings.
   const title = study || !numbers ? name : numbers.name;
-  const remark = [...new Set([name, algorithm])].filter(word => word !== title && !title.toLowerCase().split(" ").includes(word.toLowerCase())).join(" · ");
+  const words = title.toLowerCase().split(" ");
+  const remark = [...new Set([name, algorithm])].filter(word => word !== title && !words.includes(word.toLowerCase())).join(" · ");
   const shown = selectShown(matching);
   const selectable = shown.length > 0 || !numbers ? shown : matching;
   const listChildren = () => matching.toSorted((a, b) => a.seed - b.seed).map(run => summariseRun(run, numbers));
