@@ -2,8 +2,10 @@
 "use strict";
 
 const MAX_ROWS = 200;
+const MAX_TABLE_LINES = 24; // laying out the cells of hundreds would block the tab for seconds
 
-function numbersOf({ view: { x: axis }, kind, lines, note }) {
+function numbersOf({ view: { x: axis }, kind, lines: all, note }) {
+  const lines = all.slice(0, MAX_TABLE_LINES);
   const places = lines.map(line => new Map(line.round.map((round, i) => [round, i])));
   const known = [...new Set(lines.flatMap(line => line.round.filter((_, i) => line.y[i] !== null)))].sort((a, b) => a - b);
   // Of long runs each line has rounds of its own. Those that all have are shown, unless they are few.
@@ -21,6 +23,8 @@ function numbersOf({ view: { x: axis }, kind, lines, note }) {
   ]);
   note.textContent = kept.size < known.length || lines.some(line => line.isThin)
     ? `${kept.size} of ${count(Math.max(...lines.map(line => line.round.at(-1) ?? 0)))} rounds are shown; each run's metrics.csv has all of them.` : "";
+  if (lines.length < all.length)
+    note.append(` The table has the first ${lines.length} of ${count(all.length)} curves.`);
   return table(
     ["round", ...columns.map(column => column.name)],
     rounds.filter(round => kept.has(round)).map(round =>
