@@ -1,6 +1,3 @@
-using Starling.Runs.Studies.Comparisons;
-using Starling.Runs.Studies.Records;
-
 namespace Starling.Simulation.Tests.Experiments.Defaults;
 
 /// <summary>A large run estimates two columns before its last round, and evaluates about 100 times. No result depends on that.</summary>
