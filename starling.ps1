@@ -3,7 +3,7 @@
 #   .\starling.ps1 run examples/quickstart.yaml     any command of the tool; .\starling.ps1 --help lists them
 #   .\starling.ps1 test                             the quick test suite
 #
-# It needs the .NET 10 SDK and, for the first build, network access to download NuGet packages.
+# It needs the .NET 11 SDK and, for the first build, network access to download NuGet packages.
 # Set $env:StarlingDevice = 'cuda' to build for NVIDIA GPUs.
 
 $root = $PSScriptRoot
@@ -21,9 +21,9 @@ function Stop-Starling([string] $Message) {
 
 function Assert-Sdk {
   $found = @(if (Get-Command dotnet -ErrorAction Ignore) { dotnet --list-sdks | ForEach-Object { $_.Split(' ')[0] } })
-  if (-not ($found -like '10.*')) {
-    Stop-Starling ("the .NET 10 SDK is missing (found: $(if ($found) { $found } else { 'none' })). Install it from " +
-      "https://dotnet.microsoft.com/download/dotnet/10.0 and make sure that 'dotnet' is on your PATH.")
+  if (-not ($found -like '11.*')) {
+    Stop-Starling ("the .NET 11 SDK is missing (found: $(if ($found) { $found } else { 'none' })). Install it from " +
+      "https://dotnet.microsoft.com/download/dotnet/11.0 and make sure that 'dotnet' is on your PATH.")
   }
 }
 

@@ -3,16 +3,16 @@
 #   docker build -f deploy/Dockerfile --target client -t starling/client .
 #   docker build -f deploy/Dockerfile --target server-python -t starling/server-python .
 # Set the build argument StarlingDevice to cpu (the default), or to cuda for NVIDIA GPUs.
-# The official .NET 10 images are based on Ubuntu 24.04, whereas .NET 9 used Debian. When you upgrade .NET, check that the
+# The Linux distribution of the official images depends on the version of .NET. When you upgrade .NET, check that the
 # apt packages in the `tool` and `server-python` stages still have the same names.
 
 # This stage strips src down to its project files, so that editing the code does not invalidate the cached package restore.
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS projects
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS projects
 COPY . /source
 RUN find /source/src -type f ! -name '*.csproj' ! -name '*.props' ! -name '*.targets' ! -name '*.lock.json' -delete \
     && rm -rf /source/python /source/.git
 
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 ENV DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 WORKDIR /source
 COPY --from=projects /source .
@@ -24,7 +24,7 @@ COPY . .
 RUN dotnet publish src/Client --no-restore -o /app -p:StarlingTool=true -p:StarlingDevice=$StarlingDevice \
     && chmod -R a+rX /app /source/examples
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS tool
+FROM mcr.microsoft.com/dotnet/aspnet:11.0 AS tool
 # Npgsql loads the Kerberos library, the health check uses curl, and the `secrets` service uses OpenSSL.
 RUN apt-get update \
     && apt-get install -y --no-install-recommends curl libgssapi-krb5-2 openssl \

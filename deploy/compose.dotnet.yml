@@ -1,5 +1,5 @@
 # Gives the cluster your compiled C# project, with the default images. See docs/deploy/compose.md for details.
-#   export STARLING_PLUGIN_DIR=$PWD/../digits STARLING_PLUGIN=bin/Release/net10.0/digits.dll
+#   export STARLING_PLUGIN_DIR=$PWD/../digits STARLING_PLUGIN=bin/Release/net11.0/digits.dll
 #   docker compose -f docker-compose.yml -f deploy/compose.dotnet.yml up -d --build
 # For a GPU, add `-f deploy/compose.gpu.yml`.
 x-project: &project
@@ -15,7 +15,7 @@ x-project: &project
 x-serve: &serve
   - /app/starling
   - serve
-  - /plugin/${STARLING_PLUGIN:?set it to your program within that directory, such as bin/Release/net10.0/digits.dll}
+  - /plugin/${STARLING_PLUGIN:?set it to your program within that directory, such as bin/Release/net11.0/digits.dll}
   - --json
   - --dashboard
   - --data=/data

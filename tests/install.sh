@@ -29,7 +29,7 @@ conda_packages=(
   ipykernel nbclient pandas matplotlib-base                             # the example notebook
   wandb optuna hydra-core onnx onnxscript                               # docs/guides/integrations.md
 )
-npm_packages=(eslint@9.39.1 @eslint/js@9.39.1 globals@17.15.1)
+npm_packages=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0)
 [[ ${1:-} != exhaustive ]] || debian_packages+=(firefox-esr)
 # Other distributions of Node.js include npm, and conflict with Debian's package.
 command -v npm >/dev/null || debian_packages+=(nodejs npm)

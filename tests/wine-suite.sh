@@ -4,7 +4,7 @@
 #   tests/wine-suite.sh                  all test projects
 #   tests/wine-suite.sh Client Server    some of them
 #
-# It needs the .NET 10 SDK, micromamba, and Wine 10, as in Debian 13. The build and the logs are in .starling/wine.
+# It needs the .NET 11 SDK, micromamba, and Wine 10, as in Debian 13. The build and the logs are in .starling/wine.
 # The exit code is 1 if a test fails. Wine cannot create elliptic-curve keys, so the tests that need them fail with error 0x80090029.
 set -euo pipefail
 

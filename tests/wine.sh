@@ -4,7 +4,7 @@
 #   tests/wine.sh              build, then check
 #   tests/wine.sh --no-build   check the previous build
 #
-# It needs the .NET 10 SDK and Debian's wine and wine64. The build, the Wine prefix and the logs are in .starling/wine.
+# It needs the .NET 11 SDK and Debian's wine and wine64. The build, the Wine prefix and the logs are in .starling/wine.
 # The server listens on 127.0.0.1, ports 5380 and 5381. The exit code is 1 if a check fails.
 set -euo pipefail
 

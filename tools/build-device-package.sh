@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: tools/build-device-package.sh [FILE]
 # Builds a self-contained Starling for 64-bit ARM Linux as FILE (default: artifacts/starling-linux-arm64.tar.gz). It includes the .NET
-# runtime, and needs neither libtorch nor Python. The build needs the .NET 10 SDK, and network access to download NuGet packages.
+# runtime, and needs neither libtorch nor Python. The build needs the .NET 11 SDK, and network access to download NuGet packages.
 set -euo pipefail
 
 root=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/..

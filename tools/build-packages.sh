@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: tools/build-packages.sh [DIRECTORY]
 # Builds the NuGet packages, the .NET tool, the Python source distribution and both platform wheels in DIRECTORY (default: artifacts/packages),
-# with their checksums. It publishes nothing. It needs Linux, the .NET 10 SDK, binutils, and pip in $PYTHON (default: python3).
+# with their checksums. It publishes nothing. It needs Linux, the .NET 11 SDK, binutils, and pip in $PYTHON (default: python3).
 set -euo pipefail
 
 root=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/..

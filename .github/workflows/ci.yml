@@ -28,7 +28,10 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       # The tests install the current PyTorch with micromamba. The simulated GPU needs that version.
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -53,7 +56,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - name: Run the quick start
         run: ${{ matrix.starling }} run examples/quickstart.yaml
       - name: Compare its hash

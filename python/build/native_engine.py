@@ -62,10 +62,10 @@ def _sdk() -> str:
     """The `dotnet` command, from the places where ./starling looks for it."""
     fallback = os.environ.get("DOTNET_ROOT") or os.path.expanduser("~/.dotnet")
     for dotnet in filter(None, (shutil.which("dotnet"), shutil.which("dotnet", path=fallback))):
-        if re.search(rb"^10\.", subprocess.run([dotnet, "--list-sdks"], capture_output=True).stdout, re.MULTILINE):
+        if re.search(rb"^11\.", subprocess.run([dotnet, "--list-sdks"], capture_output=True).stdout, re.MULTILINE):
             return dotnet
     raise BuildError(
-        "the .NET 10 SDK was not found. Install it from https://dotnet.microsoft.com/download/dotnet/10.0 and put `dotnet` on your PATH.")
+        "the .NET 11 SDK was not found. Install it from https://dotnet.microsoft.com/download/dotnet/11.0 and put `dotnet` on your PATH.")
 
 
 def _is_built(root: Path) -> bool:

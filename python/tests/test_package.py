@@ -174,7 +174,7 @@ def test_the_wheel_serves_with_its_own_runtime(folder, user):
 def test_a_csharp_plug_in_needs_the_sdk(folder, user):
     user.run("starling", "new", "algorithm", "mine")
     line = "starling", "run", "mine.cs", "mine.yaml", "--set", "rounds=1"
-    assert "mine.cs: a C# plug-in needs the .NET 10 SDK" in user.run(*line, code=2)
+    assert "mine.cs: a C# plug-in needs the .NET 11 SDK" in user.run(*line, code=2)
     assert "final hash" in user.run(*line, DOTNET_ROOT=str(Path(shutil.which("dotnet")).resolve().parent))
 
 
@@ -224,9 +224,9 @@ def test_other_engines_take_precedence_over_that_of_the_wheel(folder, user):
 @pytest.mark.parametrize("source", ["{}/python", "git+file://{}#subdirectory=python"])
 def test_without_an_sdk_the_package_installs_and_builds_on_first_use(folder, checkout, source):
     user = User(folder)
-    assert "will build the engine on first use, because the .NET 10 SDK was not found" in user.install("-v", source.format(checkout))
+    assert "will build the engine on first use, because the .NET 11 SDK was not found" in user.install("-v", source.format(checkout))
     assert user.run("starling", "--version", STARLING=os.environ["STARLING"], PATH=f"{folder}/venv/bin:{os.environ['PATH']}").startswith(VERSION)
-    assert "the .NET 10 SDK is missing" in user.run("starling", "--version", code=1)
+    assert "the .NET 11 SDK is missing" in user.run("starling", "--version", code=1)
     built = Path(user.run("python", "-c", FIND_ENGINE).strip()).parent
     wanted = [str(path.relative_to(checkout)) for path in (checkout / "src").rglob("*") if path.is_file()]
     for project in (checkout / "src").glob("*/*.csproj"):       # what they take from elsewhere
@@ -238,7 +238,7 @@ def test_without_an_sdk_the_package_installs_and_builds_on_first_use(folder, che
 
 def test_a_failed_build_is_an_error_only_if_the_binary_was_requested(folder):
     user = User(folder)
-    (folder / "bin" / "dotnet").write_text('#!/bin/sh\n[ "$1" = --list-sdks ] && echo 10.0.100 && exit\necho error NU1301\nexit 1\n')
+    (folder / "bin" / "dotnet").write_text('#!/bin/sh\n[ "$1" = --list-sdks ] && echo 11.0.100 && exit\necho error NU1301\nexit 1\n')
     (folder / "bin" / "dotnet").chmod(0o755)
     line = "python", *PIP, "wheel", "-v", "--no-deps", "--no-index", ROOT / "python"
     assert "NU1301" in user.run(*line, "--config-settings", "engine=binary", code=1)

@@ -42,7 +42,7 @@ internal static class ServerChannel
     /// <summary>Why a call failed, and the remedy.</summary>
     /// <param name="remedy">Used where the exception suggests no other.</param>
     public static string Explain(RpcException failure, Uri server, string remedy) =>
-        Causes(failure).OfType<AuthenticationException>().FirstOrDefault() is { } untrusted
+        Causes(failure).OfType<AuthenticationException>().LastOrDefault() is { } untrusted
             ? $"its certificate is not trusted on this machine ({untrusted.Message.TrimEnd('.')}). {Authority()}"
             : $"{Reason(failure, server)}.{Proxy.Hint(server)}{(remedy == "" ? "" : " ")}{remedy}";
 

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Starling.Server.Security;
 
 namespace Starling.Chaos;

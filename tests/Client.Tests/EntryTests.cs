@@ -8,7 +8,7 @@ namespace Starling.Client.Tests;
 [Integration]
 public sealed class EntryTests : IDisposable
 {
-    private const string Sdk = "if [ \"$1\" = --list-sdks ]; then echo '10.0.100 [somewhere]'; exit; fi\n";
+    private const string Sdk = "if [ \"$1\" = --list-sdks ]; then echo '11.0.100 [somewhere]'; exit; fi\n";
     private const string Building = "starling: building (the first time takes a few minutes)";
 
     private readonly TempFolder _folder = new();
@@ -16,8 +16,8 @@ public sealed class EntryTests : IDisposable
     private string _device = "";
 
     [UnixTheory("Bash")]
-    [InlineData("exit 127", "starling: the .NET 10 SDK is missing (found: none). Install it from https://dotnet.microsoft.com/download/dotnet/10.0 ")]
-    [InlineData("echo '9.0.308 [somewhere]'", "starling: the .NET 10 SDK is missing (found: 9.0.308). Install it from ")]
+    [InlineData("exit 127", "starling: the .NET 11 SDK is missing (found: none). Install it from https://dotnet.microsoft.com/download/dotnet/11.0 ")]
+    [InlineData("echo '10.0.100 [somewhere]'", "starling: the .NET 11 SDK is missing (found: 10.0.100). Install it from ")]
     [InlineData(Sdk + "echo 'a.csproj : error NU1301: Unable to load the service index'; exit 1", "starling: NuGet packages could not be downloaded. Check the network, ")]
     [InlineData(Sdk + "echo 'error : No space left on device'; exit 1", "starling: the disk is full. Free up space in ")]
     public void WhatIsMissing_IsSaidInOneLine(string dotnet, string expected)

@@ -61,7 +61,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
     [Long]
     [Theory]
     [InlineData("direct", "#:property PublishAot=false", false)]
-    [InlineData("packaged", "#:package System.IO.Hashing@10.0.15", true)]
+    [InlineData("packaged", "#:package System.IO.Hashing@11.0.1", true)]
     public void APlugIn_HasTheSameLanguageAndGenerators_WithAndWithoutMSBuild(string name, string directive, bool usesMSBuild)
     {
         _folder.Write($"{name} plug-in.cs", $$"""

@@ -22,7 +22,7 @@ run_benchmark() {
   # Without micromamba there is no current PyTorch, and Debian's suffices for w3.
   has_current_python || export STARLING_TEST_PYTHON=/usr/bin/python3
   # With two cores, it would wait for minutes until both are free.
-  output=$(DOTNET_PROCESSOR_COUNT=1 dotnet bench/bin/Release/net10.0/Starling.Bench.dll w3 --runs 1 --print-only) || return
+  output=$(DOTNET_PROCESSOR_COUNT=1 dotnet bench/bin/Release/net11.0/Starling.Bench.dll w3 --runs 1 --print-only) || return
   echo "$output"
   grep -q '^| Starling' <<<"$output"
 }

@@ -6,7 +6,7 @@ locate_assembly() {
   if [[ $is_built_with_tool == true ]]; then
     echo ".starling/build/bin/Starling.$1.Tests/release/Starling.$1.Tests.dll"
   else
-    echo "tests/$1.Tests/bin/Release/net10.0/Starling.$1.Tests.dll"
+    echo "tests/$1.Tests/bin/Release/net11.0/Starling.$1.Tests.dll"
   fi
 }
 

@@ -35,11 +35,11 @@ internal sealed record Shards(int Dim, int Count, int Block)
     // Ties go to even. A NaN is left alone, because the carry could turn it into a number.
     private static void RoundToBFloat16(Span<float> values)
     {
-        foreach (ref var value in values)
+        for (var i = 0; i < values.Length; i++)
         {
-            var word = BitConverter.SingleToUInt32Bits(value);
-            if (!float.IsNaN(value))
-                value = BitConverter.UInt32BitsToSingle((word + 0x7FFF + ((word >> 16) & 1)) & 0xFFFF0000);
+            var word = BitConverter.SingleToUInt32Bits(values[i]);
+            if (!float.IsNaN(values[i]))
+                values[i] = BitConverter.UInt32BitsToSingle((word + 0x7FFF + ((word >> 16) & 1)) & 0xFFFF0000);
         }
     }
 

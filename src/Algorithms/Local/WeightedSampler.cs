@@ -22,10 +22,10 @@ internal sealed class WeightedSampler
 
     public void DrawInto(Span<int> batch, RandomStream random)
     {
-        foreach (ref var sample in batch)
+        for (var i = 0; i < batch.Length; i++)
         {
             var position = _sums.BinarySearch(random.NextDouble() * _sums[^1]);
-            sample = _samples[position < 0 ? ~position : position];
+            batch[i] = _samples[position < 0 ? ~position : position];
         }
     }
 }

@@ -76,7 +76,7 @@ internal sealed class OortSelector(Oort oort, int[] samples, long[] durations)
     public int[] Select(int[] present, double overSelection)
     {
         var t = NextRound;
-        var k = Math.Min(present.Length, (int)Math.Ceiling((decimal)overSelection * oort.Count));
+        var k = Math.Min(present.Length, (int)Math.Ceiling(Decimals.FromDouble(overSelection) * oort.Count));
         var clients = present.ToLookup(client => _lastRounds[client] > 0);
         var (seen, unseen) = (clients[true].ToArray(), clients[false].ToArray());
         var epsilon = Math.Max(0.2, 0.9 * PortableMath.Pow(0.95, t));

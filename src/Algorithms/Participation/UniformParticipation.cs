@@ -23,7 +23,7 @@ internal sealed class UniformParticipation(RandomKey key, int clients, int count
 
     public int[] Participants(int round, int[] present, double overSelection)
     {
-        var wanted = Math.Min(present.Length, (int)Math.Ceiling((decimal)overSelection * count));
+        var wanted = Math.Min(present.Length, (int)Math.Ceiling(Decimals.FromDouble(overSelection) * count));
         var places = key.AtRound(round).Stream(Purpose.Participation).NextSample(present.Length, wanted);
         return Array.ConvertAll(places, place => present[place]);
     }

@@ -57,7 +57,7 @@ internal sealed class DataCommand(Terminal terminal, Catalogue catalogue)
         if (json)
             JsonLines.Write(terminal, Json(entry, folder));
         else if (folder is null)
-            await terminal.Out.WriteLineAsync($"{entry.Name} ships with Starling.");
+            terminal.Out.WriteLine($"{entry.Name} ships with Starling.");
         else
             terminal.Out.WritePath($"{entry.Name} is in ", folder);
     }

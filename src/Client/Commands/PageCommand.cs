@@ -38,7 +38,7 @@ internal sealed class PageCommand(Terminal terminal)
         var address = new DashboardAddress(server.Url, server.Owner, terminal.IsInteractive);
         terminal.Out.WriteValue("page: ", address.Text);
         address.WriteTokenFile(terminal.Out);
-        await terminal.Out.WriteLineAsync("Press Ctrl-C to stop the dashboard.");
+        terminal.Out.WriteLine("Press Ctrl-C to stop the dashboard.");
         await terminal.Out.FlushAsync(CancellationToken.None);
         var over = new TaskCompletionSource();
         await using var registration = cancellation.Register(over.SetResult);

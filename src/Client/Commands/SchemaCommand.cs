@@ -7,5 +7,5 @@ internal static class SchemaCommand
         "schema",
         "Print the JSON schema of experiment files, for completion and validation in an editor.",
         "starling schema > starling.schema.json")
-        .Does((_, _) => terminal.Out.WriteAsync(ExperimentJsonSchema.Write(catalogue) + Environment.NewLine));
+        .Does((_, _) => terminal.Out.WriteAsync(ExperimentJsonSchema.Write(catalogue) + Environment.NewLine, CancellationToken.None));
 }

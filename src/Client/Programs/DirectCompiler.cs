@@ -2,7 +2,7 @@ namespace Starling.Client.Programs;
 
 /// <summary>Compiles a plug-in without MSBuild, with the settings that the project of <see cref="ProgramBuild"/> implies.</summary>
 /// <param name="compiler">The path of csc.dll.</param>
-/// <param name="pack">The directory of the targeting pack for .NET 10.</param>
+/// <param name="pack">The directory of the targeting pack for .NET 11.</param>
 internal sealed class DirectCompiler(DotnetSdk sdk, string compiler, string pack)
 {
     private static readonly string[] _implicitUsings =
@@ -12,8 +12,8 @@ internal sealed class DirectCompiler(DotnetSdk sdk, string compiler, string pack
 
     private static readonly string[] _symbols =
     [
-        "TRACE", "RELEASE", "NET", "NET10_0", "NETCOREAPP",
-        .. Enumerable.Range(5, 6).Select(major => $"NET{major}_0_OR_GREATER"),
+        "TRACE", "RELEASE", "NET", "NET11_0", "NETCOREAPP",
+        .. Enumerable.Range(5, 7).Select(major => $"NET{major}_0_OR_GREATER"),
         .. "1_0 1_1 2_0 2_1 2_2 3_0 3_1".Split(' ').Select(version => $"NETCOREAPP{version}_OR_GREATER"),
     ];
 
@@ -24,7 +24,7 @@ internal sealed class DirectCompiler(DotnetSdk sdk, string compiler, string pack
         var packs = Path.GetFullPath(Path.Combine(sdk.Folder, "..", "..", "packs", "Microsoft.NETCore.App.Ref"));
         if (!File.Exists(compiler) || !Directory.Exists(packs))
             return null;
-        var pack = Directory.GetDirectories(packs, "10.0.*").Max(StringComparer.Ordinal);
+        var pack = Directory.GetDirectories(packs, "11.0.*").Max(StringComparer.Ordinal);
         return pack is null ? null : new(sdk, compiler, pack);
     }
 
@@ -54,8 +54,8 @@ internal sealed class DirectCompiler(DotnetSdk sdk, string compiler, string pack
     private IEnumerable<string> ListOptions(string source, IEnumerable<string> libraries)
     {
         yield return "-nologo -nostdlib -fullpaths -utf8output -preferreduilang:en -warn:0 -target:exe -optimize -deterministic";
-        yield return $"-debug:embedded -langversion:14 -nullable:enable -features:FileBasedProgram -define:{string.Join(';', _symbols)}";
-        foreach (var library in Directory.GetFiles(Path.Combine(pack, "ref", "net10.0"), "*.dll").Concat(libraries))
+        yield return $"-debug:embedded -langversion:15 -nullable:enable -features:FileBasedProgram -define:{string.Join(';', _symbols)}";
+        foreach (var library in Directory.GetFiles(Path.Combine(pack, "ref", "net11.0"), "*.dll").Concat(libraries))
             yield return $"-reference:\"{library}\"";
 
         // The framework's source generators are slow to load, and only complete partial declarations.

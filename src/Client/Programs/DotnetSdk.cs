@@ -3,9 +3,9 @@ using System.Diagnostics;
 
 namespace Starling.Client.Programs;
 
-/// <summary>An installed .NET SDK of version 10 or later.</summary>
+/// <summary>An installed .NET SDK of version 11 or later.</summary>
 /// <param name="Host">Its <c>dotnet</c> command.</param>
-/// <param name="Folder">Its directory, such as dotnet/sdk/10.0.100.</param>
+/// <param name="Folder">Its directory, such as dotnet/sdk/11.0.100.</param>
 internal sealed partial record DotnetSdk(string Host, string Folder)
 {
     /// <summary>Returns the newest SDK of the first host that has a suitable one, or null.</summary>
@@ -61,6 +61,6 @@ internal sealed partial record DotnetSdk(string Host, string Folder)
         return (process.ExitCode, output + errors.Result);
     }
 
-    [GeneratedRegex(@"^(?<version>[0-9]{2,}\.\S+) \[(?<root>.*)\]", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?<version>(?:1[1-9]|[2-9][0-9])\.\S+) \[(?<root>.*)\]", RegexOptions.Multiline)]
     private static partial Regex SdkLine();
 }

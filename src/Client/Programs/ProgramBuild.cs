@@ -54,8 +54,8 @@ internal sealed class ProgramBuild(string source)
     private void Build(string project, string assembly, bool hasPackages)
     {
         var sdk = DotnetSdk.Find() ?? throw new InputException(
-            $"{source}: a C# plug-in needs the .NET 10 SDK, which was not found. Install it from "
-            + "https://dotnet.microsoft.com/download/dotnet/10.0 and put 'dotnet' on your PATH, or pass a compiled plug-in (.dll).");
+            $"{source}: a C# plug-in needs the .NET 11 SDK, which was not found. Install it from "
+            + "https://dotnet.microsoft.com/download/dotnet/11.0 and put 'dotnet' on your PATH, or pass a compiled plug-in (.dll).");
         var (code, output) = !hasPackages && DirectCompiler.Find(sdk) is { } compiler
             ? compiler.Compile(source, ListLibraries(), assembly)
             : sdk.Run(["build", project, "-c", "Release", "-v", "quiet", "-nologo", "-o", Path.GetDirectoryName(assembly)!]);
@@ -92,7 +92,7 @@ internal sealed class ProgramBuild(string source)
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <AssemblyName>{SecurityElement.Escape(name)}</AssemblyName>
                 <Nullable>enable</Nullable>
                 <ImplicitUsings>enable</ImplicitUsings>

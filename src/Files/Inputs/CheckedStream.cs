@@ -1,12 +1,8 @@
-using System.IO.Hashing;
-
 namespace Starling.Files.Inputs;
 
-/// <summary>Reads a zip entry from its beginning and sums what was read, so that damage is found at the end.</summary>
+/// <summary>Reads a zip entry from its beginning. The archive compares its checksum only at its end.</summary>
 internal sealed class CheckedStream(Stream inner) : ForwardStream
 {
-    private readonly Crc32 _crc = new();
-
     /// <summary>
     /// The most bytes that an entry may have, whatever the archive claims: above 256 MiB 64 times what is stored, so that a small file
     /// cannot fill the memory.
@@ -15,21 +11,14 @@ internal sealed class CheckedStream(Stream inner) : ForwardStream
     public static long MaxLength(long stored) => Math.Max(256L << 20, 64 * stored);
 
     /// <summary>Reads up to as many bytes as the buffer has; 0 at the end.</summary>
-    public override int Read(Span<byte> buffer)
-    {
-        var read = inner.Read(buffer);
-        _crc.Append(buffer[..read]);
-        return read;
-    }
+    public override int Read(Span<byte> buffer) => inner.Read(buffer);
 
     /// <summary>Requires that the entry ends here and that its checksum is the expected one.</summary>
     /// <exception cref="InvalidDataException">It is longer, or its bytes are not those that were stored.</exception>
-    public void Finish(uint crc)
+    public void Finish()
     {
         if (inner.ReadByte() >= 0)
             throw new InvalidDataException("an array has more data than its shape declares");
-        if (_crc.GetCurrentHashAsUInt32() != crc)
-            throw new InvalidDataException("a checksum does not match");
     }
 
     /// <summary>Closes the entry.</summary>

@@ -43,7 +43,7 @@ internal static class InputFile
         {
             throw new InputException($"{path}: the file is damaged ({e.Message.TrimEnd('.')}); download or copy it again.");
         }
-        catch (IOException e)
+        catch (Exception e) when (e is IOException or NotSupportedException)
         {
             throw new InputException($"{path}: cannot be read: {e.Message}");
         }

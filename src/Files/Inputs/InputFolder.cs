@@ -73,7 +73,7 @@ internal sealed class InputFolder : IDisposable
         using var stream = new CheckedStream(entry?.Open() ?? InputFile.Open(Path.Combine(_path, name)));
         var result = read(stream);
         if (entry is not null)
-            stream.Finish(entry.Crc32);
+            stream.Finish();
         return result;
     });
 

@@ -197,7 +197,7 @@ internal sealed class StateDictReader
 
         // After torch.serialization.set_crc32_options(False) there are no checksums.
         if (entry.Crc32 != 0)
-            stream.Finish(entry.Crc32);
+            stream.Finish();
         return content;
     }
 

@@ -129,7 +129,7 @@ internal sealed class ExperimentsService(
     {
         try
         {
-            while (await Task.WhenAny(building, Task.Delay(_keepAlive, time)) != building)
+            while (!await building.EndsWithin(_keepAlive, time))
                 await stream.WriteAsync(new FileChunk { Name = RunDownloads.FirstFile });
         }
         catch

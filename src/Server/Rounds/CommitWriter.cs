@@ -71,7 +71,7 @@ internal sealed class CommitWriter(ExperimentStore store, string id, bool gather
         while (true)
         {
             if (_pause.Length - time.GetElapsedTime(_pause.Since) is { Ticks: > 0 } left && gathers)
-                await Task.WhenAny(Volatile.Read(ref _hurry).Task, Task.Delay(left, time));
+                await Volatile.Read(ref _hurry).Task.EndsWithin(left, time);
             if (!WriteWaiting())
                 return false;
             lock (_gate)

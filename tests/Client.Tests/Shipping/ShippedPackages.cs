@@ -36,7 +36,7 @@ public sealed class ShippedPackages : IDisposable
         })];
         _folder.Write("study/Program.cs", blocks[6].Code);
         Run(_folder["study"], blocks[7].Code);
-        Program = new("dotnet", _folder["study/bin/Release/net10.0"], _folder["study/bin/Release/net10.0/study.dll"]);
+        Program = new("dotnet", _folder["study/bin/Release/net11.0"], _folder["study/bin/Release/net11.0/study.dll"]);
         WithoutLibtorch = Program.RefuseTorch();
         Run(_folder["study"], $"{blocks[8].Code}dotnet build -c Release");
         LibtorchCommand = blocks[8].Code.Trim();

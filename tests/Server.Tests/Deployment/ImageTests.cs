@@ -57,7 +57,7 @@ public sealed class ImageTests
 
         Assert.Equal(
             [
-                "mcr.microsoft.com/dotnet/sdk:10.0", "mcr.microsoft.com/dotnet/sdk:10.0", "mcr.microsoft.com/dotnet/aspnet:10.0",
+                "mcr.microsoft.com/dotnet/sdk:11.0", "mcr.microsoft.com/dotnet/sdk:11.0", "mcr.microsoft.com/dotnet/aspnet:11.0",
                 "tool", "tool", "server", "server",
             ],
             stages);

@@ -62,6 +62,6 @@ public sealed class TrustedRootsTests : IDisposable
 
         await deadline.CancelAsync();
         await serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return failure is null ? null : Assert.IsType<AuthenticationException>(failure).Message;
+        return failure is null ? null : Assert.IsType<AuthenticationException>(failure).GetBaseException().Message;
     }
 }

@@ -77,7 +77,7 @@ internal sealed class ExperimentCommands(Terminal terminal)
             {
                 try
                 {
-                    await terminal.Out.WriteLineAsync(await action(server, id, cancellation));
+                    terminal.Out.WriteLine(await action(server, id, cancellation));
                 }
                 catch (StarlingException e) when (e is not ServerException)
                 {

@@ -78,10 +78,10 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         var isWatched = terminal.IsErrorInteractive && options is { LogsJson: false, LogLevel: >= LogLevel.Information };
         using var display = isWatched ? new ServerDisplay(terminal) : null;
         await using var server = await StarlingServer.StartAsync(options with { LogProvider = display }, cancellation);
-        await terminal.Out.WriteLineAsync($"gRPC: {Text(server.GrpcUrl)}");
-        await terminal.Out.WriteLineAsync($"HTTP: {Text(server.HttpUrl)}");
+        terminal.Out.WriteLine($"gRPC: {Text(server.GrpcUrl)}");
+        terminal.Out.WriteLine($"HTTP: {Text(server.HttpUrl)}");
         terminal.Out.WritePath("data: ", options.Data);
-        await terminal.Out.WriteLineAsync($"devices: {server.Devices}");
+        terminal.Out.WriteLine($"devices: {server.Devices}");
         var address = new DashboardAddress(server.HttpUrl, server.Owner, terminal.IsInteractive);
         if (terminal.IsInteractive)
             terminal.Out.WriteValue("dashboard: ", address.Text);

@@ -64,7 +64,7 @@ internal sealed class TokenCommand(Terminal terminal)
         terminal.Raw.Flush();
         if (terminal.IsOfProcess && !OperatingSystem.IsWindows())
             ProtectOutput();
-        return terminal.Raw.WriteLineAsync(token[secret..]);
+        return terminal.Raw.WriteLineAsync(token[secret..], CancellationToken.None);
     }
 
     private Task ListAsync(ParseResult parsed, CancellationToken cancellation)
@@ -81,7 +81,7 @@ internal sealed class TokenCommand(Terminal terminal)
     private Task RevokeAsync(ParseResult parsed, CancellationToken cancellation)
     {
         Tokens(parsed).Revoke(parsed.GetValue(_id)!);
-        return terminal.Out.WriteLineAsync("The token has been revoked.");
+        return terminal.Out.WriteLineAsync("The token has been revoked.", CancellationToken.None);
     }
 
     // Only a regular file has a length. The mode of a terminal or of /dev/null must stay.

@@ -1,3 +1,5 @@
+using Starling.Algorithms.Numerics;
+
 namespace Starling.Experiments.Setup.Algorithm;
 
 /// <summary>Section <c>secure_aggregation</c>, made for the clients of an experiment.</summary>
@@ -51,7 +53,7 @@ internal static class SecureSetup
     {
         var isCounted = experiment.BuiltIn.Participation == "uniform";
         var drawn = isCounted ? UniformParticipation.Count(experiment.Participation.Options, clients) : clients;
-        var more = (decimal)(experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1);
+        var more = Decimals.FromDouble(experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1);
         var most = (int)Math.Min(clients, Math.Ceiling(more * drawn));
         var key = isCounted ? "participation" : "data";
         if (drawn < experiment.Federation.MinClients)

@@ -83,7 +83,7 @@ internal static class StudyPackage
     {
         // A user may delete study.json to start over with the same runs.
         var hasStudy = File.Exists(Path.Combine(folder, StudyFile.Name))
-            || (File.Exists(Path.Combine(folder, Name)) && new KnownRuns(folder).All.Any());
+            || (File.Exists(Path.Combine(folder, Name)) && new KnownRuns(folder).All.Count > 0);
         if (!hasStudy)
             InputGuard.RequireAbsent(outputs, "the study");
     }

@@ -54,11 +54,11 @@ internal sealed class LearnedRidge : IUpperLevel
     private static double Scale(Span<float> y, double r)
     {
         var squares = 0.0;
-        foreach (ref var number in y)
+        for (var i = 0; i < y.Length; i++)
         {
-            double value = number;
+            double value = y[i];
             squares += value * value;
-            number = (float)(r * value);
+            y[i] = (float)(r * value);
         }
 
         return squares;

@@ -49,7 +49,7 @@ public sealed class AssemblyHashTests : IDisposable
         other[^1] ^= 1;
 
         Assert.Equal(_original, HashWithOtherEnd(_build.ToByteArray(), new(other)));
-        Assert.Equal(_original, HashWithOtherEnd(Encoding.UTF8.GetBytes(".NETCoreApp,Version=v10.0"), _build));
+        Assert.Equal(_original, HashWithOtherEnd(Encoding.UTF8.GetBytes(".NETCoreApp,Version=v11.0"), _build));
     }
 
     [Fact]

@@ -143,7 +143,7 @@ public sealed class ImagesSourceTests : IDisposable
             var bytes = new byte[packed.Length];
             packed.ReadExactly(bytes);
             bytes[100] ^= 1;
-            Refusal.Says("a.zip, a/1.jpg: the file is damaged (a checksum does not match)", () => Load(_folder.Write("a.zip", bytes)));
+            Refusal.Says("a.zip, a/1.jpg: the file is damaged (The CRC", () => Load(_folder.Write("a.zip", bytes)));
             Refusal.Says("a.zip: the file is damaged", () => Load(_folder.Write("a.zip", bytes[..^30])));
         }
 

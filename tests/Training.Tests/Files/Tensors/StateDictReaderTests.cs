@@ -102,7 +102,7 @@ public sealed class StateDictReaderTests : IDisposable
         bytes[bytes.AsSpan().IndexOf(BitConverter.GetBytes(500f))] ^= 1;
         _folder.Write("a.pt", bytes);
 
-        Refusal.Says("a checksum does not match", () => StateDictReader.Read(_folder["a.pt"]));
+        Refusal.Says("the file is damaged (The CRC", () => StateDictReader.Read(_folder["a.pt"]));
     }
 
     private IReadOnlyList<SafeTensor> Save(string script)
