@@ -111,6 +111,12 @@ def test_a_fork_and_a_second_worker_draw_the_same_initial_values(home, runs):
     assert outputs[1].count("imported") == 1
 
 
+def test_a_batch_size_beyond_all_samples_is_translated_like_a_full_batch(home, runs):
+    code, output = call("plan", "net.py", "short.yaml", "--set", "local.batch_size=2147483647", cwd=home)
+
+    assert code == 0 and "Net runs on Starling's native kernels" in output, output
+
+
 def test_a_native_module_trains_as_in_a_plain_loop(home, runs):
     data = np.load(home / "data.npz")
     module = runpy.run_path(str(home / "net.py"))["Tied"]()

@@ -10,13 +10,13 @@ namespace Starling.Rounds.States;
 internal sealed class StateCache : IEvictable
 {
     private readonly LinkedList<CacheEntry> _resident = new();
+    private readonly ResidentSize _size = new();
     private readonly Lock _gate = new();
     private readonly AlgorithmRuntime _runtime;
     private readonly StateFile _file;
     private readonly long _maxBytes;
     private readonly bool _recyclesInitialStates;
     private readonly bool _areStatesOnDevice;
-    private long _bytes;
     private long _uncheckedBytes;
 
     /// <param name="maxBytes">The limit for the encoded size of the entries in memory.</param>
@@ -38,8 +38,8 @@ internal sealed class StateCache : IEvictable
         MemoryBudget.Register(this);
     }
 
-    /// <summary>The encoded size of the entries in memory.</summary>
-    public long ResidentBytes => Volatile.Read(ref _bytes);
+    /// <summary>The encoded size of the entries in memory, with each shared vector counted once.</summary>
+    public long ResidentBytes => _size.Total;
 
     /// <summary>The budget that it shares with other caches until it is closed, if any.</summary>
     public DeviceBudget? SharedBudget { get; init; }
@@ -57,7 +57,11 @@ internal sealed class StateCache : IEvictable
     public CacheEntry Put(Lease value, bool isCopy)
     {
         var bytes = value.Value is WireBuffer message ? message.Length : Codec.Size(value.Value);
-        var entry = new CacheEntry(value, bytes) { IsCopy = isCopy };
+        var entry = new CacheEntry(value, bytes)
+        {
+            IsCopy = isCopy,
+            SharedVectors = value.Value is WireBuffer ? [] : ResidentSize.ListShared(Codec, value.Value),
+        };
         lock (_gate)
             Link(entry);
         try
@@ -180,11 +184,11 @@ internal sealed class StateCache : IEvictable
     private long Evict(long bytes, bool onlyMessages)
     {
         long freed = 0;
-        while (freed < bytes && TakeOldest(onlyMessages) is var (entry, value))
+        while (freed < bytes && TakeOldest(onlyMessages) is var (entry, value, size))
         {
             using (value)
                 Spill(entry, value);
-            freed += entry.Bytes;
+            freed += size;
         }
 
         return freed;
@@ -221,14 +225,13 @@ internal sealed class StateCache : IEvictable
         }
     }
 
-    private (CacheEntry Entry, Lease Value)? TakeOldest(bool onlyMessages)
+    private (CacheEntry Entry, Lease Value, long Size)? TakeOldest(bool onlyMessages)
     {
         lock (_gate)
         {
             if (_resident.FirstOrDefault(entry => entry.IsMessage || !onlyMessages) is not { } entry)
                 return null;
-            Unlink(entry);
-            return (entry, entry.Value!.Share());
+            return (entry, entry.Value!.Share(), Unlink(entry));
         }
     }
 
@@ -269,16 +272,17 @@ internal sealed class StateCache : IEvictable
     private void Link(CacheEntry entry)
     {
         entry.Node = _resident.AddLast(entry);
-        _bytes += entry.Bytes;
+        _size.Add(entry);
     }
 
-    private void Unlink(CacheEntry entry)
+    // Returns the bytes that this frees.
+    private long Unlink(CacheEntry entry)
     {
         if (entry.Node is not { } node)
-            return;
+            return 0;
         _resident.Remove(node);
         entry.Node = null;
-        _bytes -= entry.Bytes;
+        return _size.Remove(entry);
     }
 
     private void FreeIfUnused(CacheEntry entry)
@@ -297,6 +301,8 @@ internal sealed class CacheEntry(Lease value, int bytes)
     public int Bytes { get; } = bytes;
 
     public bool IsMessage { get; } = value.Value is WireBuffer;
+
+    public SharedVector[] SharedVectors { get; init; } = [];
 
     /// <summary>The value while it is in memory.</summary>
     public Lease? Value { get; set; } = value;

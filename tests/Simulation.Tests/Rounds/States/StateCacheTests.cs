@@ -26,6 +26,23 @@ public sealed class StateCacheTests : IDisposable
     }
 
     [Fact]
+    public void AVectorThatStatesShare_CountsOnce_UntilItsLastStateIsGone()
+    {
+        var codec = new StateCodec<Worker>(Vector.Zeros(Dim));
+        var model = (FlatStorage)Vector.Zeros(Dim).Storage;
+        var size = new ResidentSize();
+        var entries = Enumerable.Range(0, 4).Select(_ => new Worker(new(model.Share()), Vector.Zeros(Dim)))
+            .Select(state => new CacheEntry(new(state, codec), codec.Size(state)) { SharedVectors = ResidentSize.ListShared(codec, state) })
+            .ToList();
+
+        entries.ForEach(size.Add);
+
+        Assert.Equal(5 * StateBytes, size.Total);
+        Assert.Equal([StateBytes, StateBytes, StateBytes, 2 * StateBytes], entries.Select(size.Remove));
+        Assert.Equal(0, size.Total);
+    }
+
+    [Fact]
     public void CachesOnOneDevice_NeverExceedItsBudget_AndEndUpWithEqualShares()
     {
         var budget = new DeviceBudget(4 * StateBytes);
@@ -147,4 +164,6 @@ public sealed class StateCacheTests : IDisposable
     }
 
     private static float ValueOf(object state) => _runtime.Gossip!.Model(state).ToArray().Distinct().Single();
+
+    private sealed record Worker(Vector Model, Vector Error);
 }
