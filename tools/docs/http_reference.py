@@ -68,11 +68,11 @@ def _describe_type(schema: Json) -> str:
         return link_heading(schema["$ref"].split("/")[-1])
     if "oneOf" in schema:
         return " or ".join(map(_describe_type, schema["oneOf"]))
-    if isinstance(schema["type"], list):
-        return " or ".join(_describe_type({**schema, "type": name}) for name in schema["type"])
     # A number that may be NaN is described as a union with three strings.
     if "anyOf" in schema and schema.get("format") == "double":
-        return "number"
+        return _describe_type(schema["anyOf"][0])
+    if isinstance(schema["type"], list):
+        return " or ".join(_describe_type({**schema, "type": name}) for name in schema["type"])
     if schema["type"] == "array":
         return f"array of {_describe_type(schema['items'])}"
     if schema["type"] == "object" and "additionalProperties" in schema:

@@ -193,11 +193,16 @@ internal sealed class StateDictReader
             throw new InvalidDataException($"{entry.FullName} has {entry.Length} bytes instead of {length}");
         var content = new byte[length];
         using var stream = new CheckedStream(entry.Open());
-        stream.ReadExactly(content);
-
-        // After torch.serialization.set_crc32_options(False) there are no checksums.
-        if (entry.Crc32 != 0)
+        try
+        {
+            stream.ReadExactly(content);
             stream.Finish();
+        }
+        catch (InvalidDataException) when (entry.Crc32 == 0)
+        {
+            // After torch.serialization.set_crc32_options(False) there are no checksums. The archive objects once all bytes are read.
+        }
+
         return content;
     }
 

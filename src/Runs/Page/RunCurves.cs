@@ -136,8 +136,6 @@ internal sealed record RunCurves
     public StudyRun ToStudyRun(Manifest manifest, string experiment) =>
         StudyRun.From(manifest, experiment, Measured.ToDictionary(curve => curve.Name, curve => curve.Values), _spent);
 
-    public bool HasValues(string column) => Array.Exists(ValuesOf(column), value => value is not null);
-
     /// <summary>The values of a column; null in each round where there are none.</summary>
     /// <param name="column">Its name in metrics.csv.</param>
     public double?[] ValuesOf(string column) =>

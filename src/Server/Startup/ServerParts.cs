@@ -64,7 +64,9 @@ internal static class ServerParts
         services.AddGrpc(grpc => grpc.Interceptors.Add<ProblemInterceptor>());
         services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
         services.AddApiJson();
-        services.AddOpenApi();
+
+        // Fewer generators of clients read OpenAPI 3.2.
+        services.AddOpenApi(api => api.OpenApiVersion = Microsoft.OpenApi.OpenApiSpecVersion.OpenApi3_1);
         services.AddProbes(options);
         if (options.HasReflection)
             services.AddGrpcReflection();

@@ -104,7 +104,7 @@ internal static class DatabaseStart
     {
         if (e.InnerException is AggregateException hosts)
             return string.Join("; ", hosts.InnerExceptions.Select(DescribeFailure).Distinct());
-        return IsTlsFailure(e) ? $"the TLS handshake failed: {e.InnerException!.Message}" : e.Message;
+        return IsTlsFailure(e) ? $"the TLS handshake failed: {e.GetBaseException().Message}" : e.Message;
     }
 
     private static InputException Rejected(Exception e)
