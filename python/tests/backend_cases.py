@@ -53,6 +53,11 @@ def pruned():
     return nn.Sequential(first, nn.ReLU(), nn.Linear(100, 2))
 
 
+def pruned_with_seed():
+    torch.manual_seed(0)
+    return pruned()
+
+
 class Centred(nn.Module):
     """Subtracts its initial function, so its outputs must start at zero and its loss at log 2."""
 
@@ -71,6 +76,12 @@ def tied_by_storage():
     decoder = nn.Linear(4, 6)
     decoder.weight = nn.Parameter(encoder.weight.t())
     return nn.Sequential(encoder, nn.ReLU(), decoder, nn.Linear(6, 2))
+
+
+def tied_by_parameter():
+    first, second = nn.Linear(6, 6), nn.Linear(6, 6)
+    second.weight = first.weight
+    return nn.Sequential(first, nn.ReLU(), second, nn.Linear(6, 2))
 
 
 def images(count, side, seed):

@@ -205,6 +205,18 @@ def test_weights_that_share_their_memory_train_as_in_a_plain_loop(runs):
     torch.testing.assert_close(read_model(runs["tied_task"])["0.weight"].t(), read_model(runs["tied_task"])["2.weight"])
 
 
+@pytest.mark.parametrize("kind, remedy", [
+    ("pruned", "call torch.manual_seed(0)"), ("pruned_with_seed", None),
+    ("tied_by_storage", "use one nn.Parameter"), ("tied_by_parameter", None),
+])
+def test_a_module_that_external_clients_would_train_differently_is_rejected(home, kind, remedy):
+    data = {"source": "external", "features": 6, "classes": 2, "external_clients": 2}
+
+    code, output = call("plan", PLUG_IN, *write_all(home, {f"{kind}_at_sites": experiment(None, kind, data=data)}), cwd=home)
+
+    assert (code == 2 and remedy in " ".join(output.split())) if remedy else code == 0, output
+
+
 def test_discarded_requests_leave_the_lent_module_alone(runs):
     assert runs["peeking"].hash == runs["not_peeking"].hash
 
