@@ -68,7 +68,7 @@ var runs = new Option<int?>("--runs")
 };
 var printOnly = new Option<bool>("--print-only") { Description = "Print the results, and update no page." };
 var command = new RootCommand(
-    "Times workloads against minimal baselines that do the same arithmetic, and updates docs/concepts/performance.md or bench/README.md.\n"
+    "Times workloads against minimal baselines that do the same arithmetic, and updates bench/README.md.\n"
     + "bench/run commands times eleven whole commands against plain PyTorch scripts.\n"
     + "bench/run cluster times the six core commands on one silo and on two, and cluster-nodes does so for 1,000 nodes.\n"
     + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules, printOnly };
@@ -104,7 +104,7 @@ command.SetAction(async (parsed, cancellation) =>
         // A workload has already written its rows of the shared tables.
         if (!updatesPages || Workload.All.Any(other => other.Name == name))
             continue;
-        var path = Checkout.FindPage(name);
+        var path = Checkout.Page;
         var page = await File.ReadAllTextAsync(path, cancellation);
         await File.WriteAllTextAsync(path, MarkedPage.With(page, name, section), cancellation);
     }
@@ -131,16 +131,12 @@ internal static class Checkout
     /// <summary>The command <c>./starling</c>.</summary>
     public static string Tool { get; } = Path.Combine(Root, "starling");
 
-    /// <summary>The page with the results for users.</summary>
-    public static string Page { get; } = Path.Combine(Root, "docs/concepts/performance.md");
+    /// <summary>The page with the results.</summary>
+    public static string Page { get; } = Source("README.md");
 
     /// <summary>A file of the folder <c>bench</c>.</summary>
     /// <param name="name">Its path in there.</param>
     public static string Source(string name) => Path.Combine(Root, "bench", name);
-
-    /// <summary>The page that a benchmark updates: <see cref="Page"/> if that has its section, and otherwise bench/README.md.</summary>
-    /// <param name="name">Name of the benchmark.</param>
-    public static string FindPage(string name) => File.ReadLines(Page).Contains($"<!-- begin {name} -->") ? Page : Source("README.md");
 
     private static string FindRoot([CallerFilePath] string here = "") => Path.GetDirectoryName(Path.GetDirectoryName(here))!;
 }
@@ -151,7 +147,7 @@ internal static class MarkedPage
     /// <summary>Reads the table rows of one experiment from a benchmark's section.</summary>
     /// <param name="name">Name of the benchmark.</param>
     /// <param name="experiment">The first cell of the rows.</param>
-    public static IEnumerable<string> ReadRows(string name, string experiment) => File.ReadLines(Checkout.FindPage(name))
+    public static IEnumerable<string> ReadRows(string name, string experiment) => File.ReadLines(Checkout.Page)
         .SkipWhile(line => line != $"<!-- begin {name} -->")
         .TakeWhile(line => line != $"<!-- end {name} -->")
         .Where(line => line.StartsWith($"| {experiment} |", StringComparison.Ordinal));

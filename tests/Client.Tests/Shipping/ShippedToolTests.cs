@@ -100,9 +100,11 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
     {
         var blocks = CodeBlock.In(CodeBlock.LibraryPage).ToArray();
         var reference = CodeBlock.In("docs/reference/csharp-components.md").ToArray();
-        var components = reference.Where(block => block.Code.Contains("namespace Starling.", StringComparison.Ordinal)).ToArray();
-        foreach (var block in components.Append(reference[^1]))
-            _folder.Write($"Line{block.Line}.cs", Regex.Replace(block.Code, "namespace .*", ""));
+        var components = Directory.GetFiles(SourceTree.Path("tests/Simulation.Tests/Extending"))
+            .Where(path => !path.EndsWith("Tests.cs", StringComparison.Ordinal)).ToArray();
+        foreach (var path in components)
+            _folder.Write(Path.GetFileName(path), Regex.Replace(File.ReadAllText(path), "namespace .*", ""));
+        _folder.Write("Namespaces.cs", reference[^1].Code);
 
         var remedy = Regex.Match(File.ReadAllText(SourceTree.Path("docs/guides/troubleshooting.md")), "put `(.*;)` at its start");
         Assert.True(remedy.Success);
@@ -111,7 +113,7 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
         var first = Array.FindIndex(blocks, block => block.Code.Contains("cp -r examples/torchsharp", StringComparison.Ordinal));
         var output = packages.RunInCheckout(blocks[first].Code.Replace("dotnet run", $"cp '{_folder.Path}'/*.cs .\ndotnet run"));
 
-        Assert.Equal(9, components.Length);
+        Assert.Equal(10, components.Length);
         Assert.EndsWith(HideLastDigit(blocks[first + 1].Code), HideLastDigit(output), StringComparison.Ordinal);
 
         static string HideLastDigit(string text) => Regex.Replace(text, @"0\.9\d", "0.9");

@@ -135,8 +135,7 @@ public sealed partial class ExtendingTests : IDisposable
             }
         }
 
-        // The page only mentions ByTorch, which TanhModel uses.
-        Assert.Equal([$"{nameof(ExtendingTests)}.cs", $"{nameof(TanhModel)}.cs"], examples.Order());
+        Assert.Equal([$"{nameof(ExtendingTests)}.cs"], examples.Where(name => !page.Contains($"(../../{Folder}/{name})")));
         Assert.Equal(blocks.Count, page.Split("```csharp").Length - 1);
     }
 
