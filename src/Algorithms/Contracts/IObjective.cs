@@ -79,6 +79,9 @@ public interface IObjective
     /// <summary>Returns the mean loss on a batch.</summary>
     double Loss(Vector x, Batch batch);
 
+    /// <summary>Returns the <see cref="Loss"/> of each sample alone, shape (n_i), or null if that needs a call for each.</summary>
+    internal double[]? TryEachLoss(Vector x) => null;
+
     /// <summary>
     /// Returns the samples of a batch in the model's input format, for code that computes gradients elsewhere. Returns
     /// null if gradients depend on more than the samples.

@@ -55,7 +55,7 @@ internal sealed class Curriculum
     // Of equal scores the lower index comes first.
     private int[] Ranked(IObjective f, Vector x, int client)
     {
-        var scores = _scores?[client] ?? Losses(f, x);
+        var scores = _scores?[client] ?? f.TryEachLoss(x) ?? Losses(f, x);
         var sign = _section.Text("order") == "hard_first" ? -1 : 1;
         return [.. Enumerable.Range(0, scores.Length).OrderBy(sample => sign * scores[sample])];
     }
