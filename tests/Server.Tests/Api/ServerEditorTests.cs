@@ -127,7 +127,9 @@ public sealed class ServerEditorTests : IDisposable
         await browser.WaitAsync("window.saved?.[0].endsWith('-incomplete.zip')");
         Assert.Equal("PK", (string?)await browser.EvaluateAsync("saved[1].slice(0, 2).text()"));
 
+        // A list that is still on its way would clear the button's error.
         await browser.EvaluateAsync("fetch = () => Promise.reject(new TypeError()); 0");
+        await browser.WaitAsync($"{Status}.includes('not responding')");
         await ClickAsync(browser, "Resume");
         await browser.WaitAsync("document.querySelector('.actions output').innerText === 'Starling is not responding.'");
         await browser.EvaluateAsync("fetch = send; 0");
