@@ -118,8 +118,15 @@ class Run:
         """
         Return the trained model as tensors for `load_state_dict`, including buffers and every name of a tied weight. For a task, this
         creates the model, to add its frozen tensors. With `best`, it is the model that `output.best` has selected, and not the last one.
+
+        Raises ValueError if the run has normalised a table, because the tensors alone would then give wrong predictions. Use `model`.
         """
         file = self._locate_model(best)
+        if self.manifest.get("normalisation") and self.config["data"]["source"] in ("csv", "parquet"):
+            raise ValueError(
+                f"{self.path} has normalised its table, so a module with only these tensors would misread raw rows; use run.model(), or "
+                "run.model(module) for a built-in model. To normalise the rows yourself, take the tensors from run.parameters"
+            )
         is_task = json.loads(tensors.metadata(file).get("python_model", "{}")).get("task")
         return dict(self.model(best=best).state_dict()) if is_task else tensors.read(file)
 
@@ -129,15 +136,16 @@ class Run:
         `data.normalise` itself, also to the targets of a regression. Only `predict` also encodes categories and missing values.
 
         `kind` is the class or function that `model.kind` names. By default, it is the one that was passed to `run`, or else it is imported
-        from the copy of the plug-in in the run directory, which executes that file. Raises ValueError if the run has no Python model, or
-        if a task's frozen tensors are not those of the run. `best` is as in `state_dict`.
+        from the copy of the plug-in in the run directory, which executes that file. For a built-in model, pass an equivalent module, of
+        which you get a trained copy. Raises ValueError if that is missing, or if a task's frozen tensors are not those of the run. `best`
+        is as in `state_dict`.
         """
-        file = self._locate_model(best)
-        if "python_model" not in tensors.metadata(file):
-            raise ValueError(f"{self.path} does not describe a Python model; load run.state_dict() into your module, or use run.parameters")
         from ._launcher import trained
 
-        return trained.load(file, (self.manifest.get("program") or {}).get("name"), kind, self._definitions)
+        file = self._locate_model(best)
+        if "python_model" not in tensors.metadata(file):
+            return trained.load_built_in(file, kind)
+        return trained.load(file, self.manifest, kind, self._definitions)
 
     def predict(self, data: AnyPath, *, plug_in: Optional[AnyPath] = None, best: bool = False) -> Dict[str, npt.NDArray[Any]]:
         """

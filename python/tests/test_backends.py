@@ -159,9 +159,15 @@ def test_other_outputs_for_real_samples_keep_a_module_in_python(home):
 
 
 @pytest.mark.parametrize("name", ["scaler", "buffer"])
-def test_a_fitted_scaler_trains_with_a_note_on_the_saved_model(runs, name):
+def test_the_loaded_model_has_the_scaler_that_its_data_has_fitted(runs, name):
+    kind = getattr(backend_cases, runs[name].config["model"]["kind"])
+    inputs, labels = torch.utils.data.default_collate(kind().data(train=False))
+
+    outputs = runs[name].model(kind)(inputs)
+
     assert runs[name]["test_accuracy"][-1] == 1
-    assert "The saved model lacks model.0." in json.dumps(runs[name].manifest)
+    assert torch.nn.functional.cross_entropy(outputs, labels).item() == pytest.approx(runs[name]["test_loss"][-1], rel=1e-4)
+    assert "The model file lacks model.0." in json.dumps(runs[name].manifest)
 
 
 def test_both_gradients_of_a_sam_step_see_one_dropout_mask(runs):

@@ -144,6 +144,25 @@ def test_a_model_of_a_table_takes_raw_rows_everywhere(folder):
         np.testing.assert_allclose(predicted, prices, rtol=1e-4)
 
 
+def test_a_built_in_model_of_a_table_is_not_loaded_without_its_normalisation(folder):
+    import torch
+
+    x = np.random.default_rng(0).normal([100, 0.002], [30, 0.001], (200, 2)).astype(np.float32)
+    prices = 2000 * x[:, 0] + 3e7 * x[:, 1]
+    np.savetxt("prices.csv", np.column_stack([x, prices]), delimiter=",", header="area,rate,label", comments="")
+    run = starling.run(
+        "base.yaml", data={"source": "csv", "path": "prices.csv", "clients": 2}, participation={"kind": "full"},
+        model={"kind": "linear", "loss": "half_squared_error"}, local={"steps": 30, "batch_size": 16, "learning_rate": 0.2})
+    layer = torch.nn.Linear(2, 1)
+
+    with pytest.raises(ValueError, match=r"use run.model\(\)"):
+        run.state_dict()
+    with pytest.raises(ValueError, match="pass an equivalent module"):
+        run.model()
+    for _ in range(2):
+        np.testing.assert_allclose(run.model(layer)(torch.from_numpy(x)).detach().ravel(), prices, rtol=1e-4)
+
+
 @needs("torchvision")
 def test_each_client_has_one_domain_and_its_accuracy_is_reported(folder):
     import torch

@@ -2,25 +2,29 @@
 
 from __future__ import annotations
 
+import copy
 import json
 import sys
 from pathlib import Path
-from typing import Any, Dict, Mapping, Optional
+from typing import Any, Dict, Mapping
 
 import torch
 from torch import nn
 
 from .._common import project_paths, seeds, tensors
+from .._data.task_data import TaskData
 from .._plugin.plugin_loader import Program, create_module
 from .._reflection import options
 from .._task.task_network import base_hash, create_task_module, untrained_hashes
+from .._worker.saved_check import SET_BY_DATA
 from ..task import Task
 from . import scale_hooks
 
 
-def load(file: Path, program: Optional[str], kind: Any, known: Mapping[str, Any]) -> nn.Module:
+def load(file: Path, manifest: Mapping[str, Any], kind: Any, known: Mapping[str, Any]) -> nn.Module:
     """Return the module in evaluation mode. If `kind` is None, its class is one of the `known`, or that in the run's plug-in."""
     directory = file.parent
+    program = (manifest.get("program") or {}).get("name")
     if kind is None and program is None:
         raise ValueError(f"{directory} has no copy of its plug-in; pass the model's class, as in run.model(Net)")
     model, state = json.loads(tensors.metadata(file)["python_model"]), tensors.read(file)
@@ -28,9 +32,25 @@ def load(file: Path, program: Optional[str], kind: Any, known: Mapping[str, Any]
     with seeds.preserved():
         kind = kind or known.get(model["kind"]) or _load_definition(directory / "inputs" / str(program), model["kind"])
         if isinstance(kind, type) and issubclass(kind, Task):
-            return _of_task(options.with_attributes(kind, model["options"]), model, state).eval()
+            task = options.with_attributes(kind, model["options"])
+            module = _of_task(task, model, state)
+            if any(SET_BY_DATA in text for text in manifest.get("observations") or []):
+                _create_datasets(task)
+            return module.eval()
         seeds.seed_all(model.get("seed", 0))
         module = create_module(kind, model["kind"], model["options"], model["told"])
+    return _restore(module, file, state)
+
+
+def load_built_in(file: Path, equivalent: Any) -> nn.Module:
+    """Return a copy of the user's module with the tensors of a built-in model, in evaluation mode."""
+    if not isinstance(equivalent, nn.Module):
+        raise ValueError(f"{file.parent} has no Python model; pass an equivalent module, as in run.model(nn.Sequential(...))")
+    # The hooks of a second run must not be added to those of the first.
+    return _restore(copy.deepcopy(equivalent), file, tensors.read(file))
+
+
+def _restore(module: nn.Module, file: Path, state: Dict[str, torch.Tensor]) -> nn.Module:
     module.load_state_dict(state)
     scale_hooks.install(module, json.loads(tensors.metadata(file).get("starling", "{}")).get("normalisation", {}))
     return module.eval()
@@ -44,6 +64,12 @@ def _of_task(task: Task, model: Dict[str, Any], state: Dict[str, torch.Tensor]) 
     for name, values in state.items():
         own[name].data.copy_(values)
     return module
+
+
+def _create_datasets(task: Task) -> None:
+    data = TaskData(task, {})
+    for split in 0, 1:
+        data.dataset(split)
 
 
 def _load_definition(path: Path, name: str) -> Any:

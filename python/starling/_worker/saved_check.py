@@ -16,6 +16,9 @@ from .._task.task_network import TaskNetwork
 from ..task import Step
 from .model_calls import Worker
 
+SET_BY_DATA = "which the task's `data` sets"
+"""The part of a run's finding by which `Run.model` knows that it must call `data`."""
+
 # The largest model, in bytes, of which a second copy is created: in any case, and if one of its variables has changed.
 _MAX_BYTES = 1 << 28
 _MAX_SUSPECT_BYTES = 1 << 30
@@ -55,9 +58,7 @@ class SavedCheck:
         notable = worker.check.variables.find_notable_changes()
         fitted = worker.check.set_by_data
         if differs.any() and fitted and set(notable) <= set(fitted):
-            notes.add(
-                f"The saved model lacks {notes.list_names(fitted)}, which the task's `data` sets; set these values again after loading it, "
-                "or compute them in the task's `model`.")
+            notes.add(f"The model file lacks {notes.list_names(fitted)}, {SET_BY_DATA}, so run.model() calls that method.")
         else:
             self._report(differs, notable or changed)
         return True
