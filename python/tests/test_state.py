@@ -176,6 +176,37 @@ class Normed(Plain):
     def model(self):
         return nn.Sequential(nn.BatchNorm1d(4), nn.Linear(4, 4))
 
+class OwnGenerator(Plain):
+    def __init__(self):
+        self.generator = np.random.default_rng(0)
+
+    def loss(self, model, batch):
+        return F.cross_entropy(model(batch[0] + self.generator.normal()), batch[1])
+
+class Reseeding(OwnGenerator):
+    def loss(self, model, batch):
+        self.generator = np.random.default_rng(np.random.randint(2**31))
+        return super().loss(model, batch)
+
+class RandomSum(Plain):
+    def loss(self, model, batch):
+        return F.cross_entropy(model(batch[0] + 0.01 * torch.randn_like(batch[0])), batch[1], reduction="sum")
+
+class TrainsCopy(Normed):
+    returns: str = "nothing"
+
+    def fit(self, model, loader, step):
+        local = copy.deepcopy(model)
+        train(self, local, loader, torch.optim.SGD(local.parameters(), step.rate))
+        if self.returns == "parameters":
+            nn.utils.vector_to_parameters(nn.utils.parameters_to_vector(local.parameters()), model.parameters())
+        if self.returns == "state":
+            model.load_state_dict(local.state_dict())
+
+class TrainsOriginal(Normed):
+    def fit(self, model, loader, step):
+        train(self, model, loader, torch.optim.SGD(model.parameters(), step.rate))
+
 class OwnOption(Plain):
     state: str = "Ohio"
 
@@ -242,9 +273,14 @@ class Aliasing(starling.Algorithm):
         return dict(dx=f.vector() - x)
 
 class Copying(starling.Algorithm):
+    loads: bool = False
+
     def client(self, f, x):
-        model = copy.deepcopy(f.model(x))
+        original = f.model(x)
+        model = copy.deepcopy(original)
         train(Plain(), model, (batch.inputs for batch in f.batches()), torch.optim.SGD(model.parameters(), f.rate))
+        if self.loads:
+            original.load_state_dict(model.state_dict())
         return dict(dx=nn.utils.parameters_to_vector(model.parameters()) - x)
 
 class Referring(Plain):
@@ -320,12 +356,14 @@ def home(tmp_path_factory):
 @pytest.fixture(scope="module")
 def runs(home):
     found = run_all(home, "plug.py", {
-        **{kind: experiment(kind) for kind in ("Plain", "Teacher", "TeacherFit", "Log", "UnseededLog")},
+        **{kind: experiment(kind) for kind in ("Plain", "Teacher", "TeacherFit", "Log", "UnseededLog", "Reseeding", "TrainsOriginal")},
         **{name: experiment("Plain", name) for name in ("Freezing", "Misnamed")},
         **{name: {**COMPRESSED, "algorithm": {"name": name}} for name in ("Packed", "PackedLog")},
         **{kind: experiment(kind, "fedspeed", local={**LOCAL, "batch_size": 4}) for kind in ("Doubling", "InPlace", "Small")},
         "short": experiment("Teacher", rounds=2),
-        "Copying": experiment("Normed", "Copying", evaluation={"personalised": True}),
+        "Copying": experiment("Normed", {"name": "Copying", "loads": True}, evaluation={"personalised": True}),
+        "TrainsCopy": experiment("TrainsCopy", options={"returns": "state"}),
+        "frozen": experiment("TrainsCopy", options={"returns": "parameters", "buffers": {"kind": "frozen"}}),
         "Heads": experiment("Heads", local={**LOCAL, "weight_decay": 0.1}),
         "OwnOption": experiment("OwnOption", options={"state": "*"}),
         "Wide": experiment("Wide", options={"width": 5}),
@@ -376,9 +414,17 @@ WRONG = [
     (experiment("Plain", "Aliasing"), ["anchor and model are the same module", "copy=True"]),
     (experiment("Thawing"), ["bias was frozen when the model was created"]),
     (experiment("Repeating", "fednova"), ["Repeating.fit does not make exactly one pass"]),
+    (experiment("OwnGenerator"), ["OwnGenerator.generator", "use the global generators"]),
+    (experiment("Normed", "Copying"), ["left the changing buffers untouched", "state_dict()"]),
     (experiment("Plain", "Number"), ["Number.client: 'dx' is a float"]),
 ]
-UNTRAINABLE = [(experiment("Complex"), ["weight is complex", "view_as_real"]), (experiment("Overriding"), ["SelfTraining.train replaces"])]
+UNTRAINABLE = [
+    (experiment("Complex"), ["weight is complex", "view_as_real"]),
+    (experiment("Overriding"), ["SelfTraining.train replaces"]),
+    (experiment("RandomSum"), ["returns a sum over the batch"]),
+    (experiment("TrainsCopy"), ["neither calls nor changes its argument"]),
+    (experiment("TrainsCopy", options={"returns": "parameters"}), ["not its running statistics"]),
+]
 
 
 @pytest.mark.parametrize(("cases", "expected_code"), [(WRONG, 1), (UNTRAINABLE, 2)])
@@ -395,7 +441,7 @@ def test_what_would_make_a_result_wrong_is_an_error(home, cases, expected_code):
 
 @pytest.mark.parametrize(("name", "text"), [
     ("UnseededLog", "UnseededLog.sizes: this changes"),
-    ("Copying", "left the changing buffers untouched"), ("Copying", "the global model is evaluated"),
+    ("Copying", "the global model is evaluated"),
     ("Heads", "no gradient in a step, such as 1.weight"), ("Misnamed", "nothing calls aggregate"),
 ])
 def test_what_may_be_harmless_gets_a_note(runs, name, text):
@@ -417,6 +463,13 @@ def test_the_checks_leave_correct_programs_alone(runs):
     assert [note for note in runs["Plain"].notes.splitlines() if "Plain" in note] == ["Plain runs in Python, because it defines loss."]
     assert "state" not in runs["OwnOption"].notes
     assert "sizes" not in runs["Log"].notes
+    assert "generator" not in runs["Reseeding"].notes
+
+
+def test_a_trained_copy_whose_state_is_loaded_equals_the_trained_original(runs):
+    assert runs["TrainsCopy"].hash == runs["TrainsOriginal"].hash
+    assert runs["Copying"].parameters["0.running_mean"].all()
+    assert not runs["frozen"].model().state_dict()["0.running_mean"].any()
 
 
 def test_a_run_of_an_earlier_worker_continues_with_a_note(home):

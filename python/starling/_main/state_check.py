@@ -78,7 +78,7 @@ class StateCheck:
             changed = [label for labels in changes for label in labels]
             is_state = repetition.depends_on(watches, changes, results) if repetition is not None and changed else None
             if is_state:
-                _reject_state(changed, name)
+                _reject_state(watches, changes, name)
                 return answer
             if is_state is False:
                 self._harmless.update(changed)
@@ -149,22 +149,31 @@ def _are_close(one: Any, other: Any, parts: List[slice]) -> bool:
         return not any(np.abs(one[part] - other[part]).max() > 1e-5 * np.abs(one[part]).max() for part in parts)
 
 
-def _reject_state(labels: List[str], call: str) -> None:
+def _reject_state(watches: List[VariableWatch], changes: List[List[str]], call: str) -> None:
+    generators = [label for watch, labels in zip(watches, changes) for label in labels if watch.is_random(label)]
+    if generators:
+        notes.reject_new(_describe_generators(generators))
+        return
+    changed = dict.fromkeys(label for labels in changes for label in labels)
     notes.reject(
-        f"{notes.list_names(list(dict.fromkeys(labels)))}: training changes this state, and the same inputs then give another result. "
+        f"{notes.list_names(list(changed))}: training changes this state, and the same inputs then give another result. "
         f"Starling does not store it, and a worker's clients share it; {TRAINING[call].remedy}."
     )
 
 
+def _describe_generators(labels: List[str]) -> str:
+    return (
+        f"{notes.list_names(labels)}: a worker's clients share this random number generator, so results depend on parallelism and "
+        "on resuming; use the global generators, which Starling seeds."
+    )
+
+
 def _note_changes(watch: VariableWatch, call: str, harmless: Set[str]) -> None:
-    changed = watch.find_notable_changes()
+    changed = [label for label in watch.find_notable_changes() if label not in harmless]
     generators = [label for label in changed if watch.is_random(label)]
     if generators:
-        notes.add(
-            f"{notes.list_names(generators)}: a worker's clients share this random number generator, so results depend on parallelism and "
-            "on resuming; use the global generators, which Starling seeds."
-        )
-    if others := [label for label in changed if label not in generators and label not in harmless]:
+        notes.add(_describe_generators(generators))
+    if others := [label for label in changed if label not in generators]:
         notes.add(
             f"{notes.list_names(others)}: this changes during the run, but is neither kept per client nor stored. That is harmless for a "
             f"cache or a log. Otherwise, {TRAINING[call].remedy}."

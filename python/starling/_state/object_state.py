@@ -47,11 +47,11 @@ def has_gradient(value: Any, excluded: Container[int]) -> bool:
 
 
 def back_up(value: Any, excluded: Container[int], max_bytes: int) -> Optional[List[Callable[[], Any]]]:
-    """Return the functions that restore an object, or None if it has an iterator, a random number generator, or too many bytes in arrays."""
+    """Return the functions that restore an object, or None if it has an iterator or too many bytes in arrays."""
     parts = list(_list_parts(value, excluded, _BACKUP_OBJECTS, _BACKUP_OBJECTS))
     with suppress(Exception):       # a proxy may fail on any access
         is_small = len(parts) < _BACKUP_OBJECTS and sum(map(_count_bytes, parts)) <= max_bytes
-        if is_small and not any(is_iterator(part) or _read_generator(part) is not None for part in parts):
+        if is_small and not any(map(is_iterator, parts)):
             return [undo for part in parts for undo in prepare_undo(part, enters_libraries=False)]
     return None
 

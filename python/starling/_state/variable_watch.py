@@ -60,7 +60,8 @@ class VariableWatch:
 
     def is_random(self, label: str) -> bool:
         """Whether a variable holds a random number generator."""
-        return has_generator(self._list_variables()[label].read(), self._find_excluded())
+        variable = self._list_variables().get(label)
+        return variable is not None and has_generator(variable.read(), self._find_excluded())
 
     def back_up(self, changing: Collection[str]) -> Optional[Callable[[], None]]:
         """Return a function that restores the current values, or None if one of the `changing` variables cannot be restored."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 from contextlib import ExitStack, contextmanager
-from typing import Any, Iterable, Iterator, List, NamedTuple
+from typing import Any, Iterable, Iterator, List, NamedTuple, Set
 
 import torch
 from torch import Tensor, nn
@@ -42,6 +42,23 @@ def record_devices(module: nn.Module) -> Iterator[List[torch.device]]:
         if not isinstance(module, torch.jit.ScriptModule):
             hooks.enter_context(module.register_forward_pre_hook(record))
         yield devices
+
+
+@contextmanager
+def record_called_layers(layers: Iterable[nn.Module]) -> Iterator[Set[int]]:
+    """Collect the IDs of the layers that are called, but not those of their copies. A TorchScript layer always counts."""
+    by_id = {id(layer): layer for layer in layers}
+    called = {key for key, layer in by_id.items() if isinstance(layer, torch.jit.ScriptModule)}
+    observed = set(by_id) - called
+
+    def record(layer: nn.Module, arguments: Any) -> None:
+        if id(layer) in observed:
+            called.add(id(layer))
+
+    with ExitStack() as hooks:
+        for key in observed:
+            hooks.enter_context(by_id[key].register_forward_pre_hook(record))
+        yield called
 
 
 @contextmanager

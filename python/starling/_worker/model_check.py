@@ -30,6 +30,8 @@ class ModelCheck:
         self._has_moved_buffers = False
         self._has_gradients = False
         self.has_algorithm = False
+        self.has_trained_copy = False
+        """Whether the algorithm's last client has trained a copy of the module."""
         self.variables = VariableWatch(task, network.module)
         self.set_by_data: List[str] = []
         """The attributes and constant tensors of the module that the task's `data` has set."""
@@ -156,7 +158,8 @@ class ModelCheck:
             return
         self._has_moved_buffers = not buffers.read().equal(buffers.first)
         if not self._has_moved_buffers:
-            notes.add(
+            report = notes.reject_new if self.has_trained_copy else notes.add
+            report(
                 f"{self._name}: a client's training has left the changing buffers untouched, such as {next(iter(buffers.tensors))}, so the "
                 "model keeps their initial values; if you train a copy, load its state_dict() into the original afterwards, and if they "
                 "should stay, set model.buffers: { kind: frozen }."
