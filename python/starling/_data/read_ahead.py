@@ -54,6 +54,11 @@ class ReadAhead:
         """Whether loaders run or may start."""
         return self._count > 0
 
+    @property
+    def is_running(self) -> bool:
+        """Whether loaders run. Until then, it does not matter which samples are announced."""
+        return self._queue is not None
+
     def expect(self, samples: Sequence[Reference], is_new: bool = False) -> None:
         """Announce samples in the order in which they will be read. With `is_new`, earlier announcements are withdrawn."""
         self._is_announced = True

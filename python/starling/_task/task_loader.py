@@ -6,7 +6,6 @@ from typing import Any, Callable, Dict, Iterator, Sequence
 
 from torch.utils.data import Dataset
 
-from .._common import seeds
 from .._data.task_data import Reference, TaskData
 from .task_network import TaskNetwork
 
@@ -55,10 +54,9 @@ class Loader:
         first = self._passes * self._length
         self._passes += 1
         for number in range(first, first + self._length):
-            # Reading seeds the generators, which must not interrupt the random numbers of the user's loop.
-            with seeds.preserved():
-                samples = self._source(number)
-                batch = self._network.collated(samples)
+            samples = self._source(number)
+            # Reading must not interrupt the random numbers of the user's loop.
+            batch = self._network.collate_without_drawing(samples)
             self.batches_taken += 1
             self.samples_taken += len(samples)
             yield batch

@@ -62,9 +62,9 @@ class TaskCalls:
     @engine_call
     def expect_samples(self, encoded: str, is_new: bool) -> None:
         """Announces the references of a task's next batch. With `is_new`, it is the first one of a client or an evaluation."""
-        if self.network.read_ahead.is_possible:
-            fields = np.frombuffer(base64.b64decode(encoded), np.float32).reshape(-1, FIELDS)
-            self.network.read_ahead.expect(references(fields), is_new)
+        read_ahead = self.network.read_ahead
+        fields = np.frombuffer(base64.b64decode(encoded), np.float32).reshape(-1, FIELDS)
+        read_ahead.expect(references(fields) if read_ahead.is_running else [], is_new)
 
     @training_call(STATE_REMEDY)
     def fit_task(self, rows: int, call: Dict[str, Any]) -> int:
