@@ -17,7 +17,7 @@ internal static class MatFile
         while (file.Position < file.Length)
         {
             var (type, content) = Element(file, file.Length);
-            var most = CheckedStream.MaxLength(content.Length);
+            var most = ZipEntries.MaxLength(content.Length);
             using Stream parts = type == Compressed
                 ? new ZLibStream(new MemoryStream(content), CompressionMode.Decompress)
                 : new MemoryStream(content);

@@ -7,9 +7,23 @@ namespace Starling.Files.Inputs;
 /// The plain content of a file that bzip2 packed. Programs that pack on several cores write one part after the other.
 /// </summary>
 /// <param name="file">The file, at its beginning; it stays open.</param>
-internal sealed class Bzip2File(Stream file) : ForwardStream
+internal sealed class Bzip2File(Stream file) : Stream
 {
     private BZip2InputStream? _part;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public override int Read(Span<byte> buffer)
@@ -32,4 +46,16 @@ internal sealed class Bzip2File(Stream file) : ForwardStream
             throw new InvalidDataException(e.Message, e);
         }
     }
+
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    public override void Flush()
+    {
+    }
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

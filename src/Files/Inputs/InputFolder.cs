@@ -67,22 +67,22 @@ internal sealed class InputFolder : IDisposable
 
     /// <summary>Reads a file, to its end.</summary>
     /// <exception cref="InputException">It is damaged, or the reader refuses it.</exception>
-    public T Read<T>(string name, Func<CheckedStream, T> read) => InputFile.Guard(Where(name), () =>
+    public T Read<T>(string name, Func<Stream, T> read) => InputFile.Guard(Where(name), () =>
     {
         var entry = _entries.GetValueOrDefault(name);
-        using var stream = new CheckedStream(entry?.Open() ?? InputFile.Open(Path.Combine(_path, name)));
+        using var stream = entry?.Open() ?? InputFile.Open(Path.Combine(_path, name));
         var result = read(stream);
         if (entry is not null)
-            stream.Finish();
+            ZipEntries.RequireEnd(stream);
         return result;
     });
 
     /// <summary>The bytes of a file.</summary>
-    /// <exception cref="InputException">It is damaged, or as long as <see cref="CheckedStream.MaxLength"/> or 2 GiB.</exception>
+    /// <exception cref="InputException">It is damaged, or as long as <see cref="ZipEntries.MaxLength"/> or 2 GiB.</exception>
     public byte[] ReadBytes(string name) => Read(name, stream =>
     {
         var most = _entries.GetValueOrDefault(name) is { } entry
-            ? (int)Math.Min(CheckedStream.MaxLength(entry.CompressedLength), Array.MaxLength)
+            ? (int)Math.Min(ZipEntries.MaxLength(entry.CompressedLength), Array.MaxLength)
             : Array.MaxLength;
         var (bytes, buffer) = (new MemoryStream(), new byte[1 << 12]);
         while (bytes.Length < most && stream.Read(buffer) is > 0 and var read)

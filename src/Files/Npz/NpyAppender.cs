@@ -65,7 +65,7 @@ internal sealed class NpyAppender<T> : IDisposable
     /// <summary>Elements of a row of a file, or null where there is none.</summary>
     /// <exception cref="InputException">It is no such file.</exception>
     public static long? WidthOf(string path) => !File.Exists(path) ? null : InputFile.Read(path, stream =>
-        NpyHeader.Read(new(stream), path).Header.Shape[1..].Aggregate(1L, (product, length) => checked(product * length)));
+        NpyHeader.Read(stream, path).Header.Shape[1..].Aggregate(1L, (product, length) => checked(product * length)));
 
     /// <summary>Complete rows written so far.</summary>
     public long Rows => (_stream.Length - _headerLength) / _rowBytes;

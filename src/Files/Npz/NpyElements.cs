@@ -8,7 +8,7 @@ internal static class NpyElements
     private const int Chunk = 1 << 15;
 
     /// <summary>Reads elements whose type is <typeparamref name="T"/>.</summary>
-    public static T[] Read<T>(CheckedStream stream, long count)
+    public static T[] Read<T>(Stream stream, long count)
         where T : unmanaged
     {
         var data = GC.AllocateUninitializedArray<T>(checked((int)count));
@@ -25,7 +25,7 @@ internal static class NpyElements
     /// <summary>Reads elements of any numeric type as <typeparamref name="T"/>; fractions and what is not finite only where T has
     /// them.</summary>
     /// <exception cref="InputException">An element is no number, is infinite, or does not fit T; its index is named.</exception>
-    public static T[] Convert<T>(CheckedStream stream, NpyHeader header, string where)
+    public static T[] Convert<T>(Stream stream, NpyHeader header, string where)
         where T : unmanaged, INumber<T> => header.Type switch
         {
             NpyType.Bool or NpyType.UInt8 => Convert<byte, T>(stream, header, where),
@@ -44,7 +44,7 @@ internal static class NpyElements
         };
 
     /// <summary>Reads texts.</summary>
-    public static string[] ReadTexts(CheckedStream stream, NpyHeader header)
+    public static string[] ReadTexts(Stream stream, NpyHeader header)
     {
         var (texts, bytes) = (new string[header.Count], new byte[header.ElementBytes]);
         for (var i = 0; i < texts.Length; i++)
@@ -56,7 +56,7 @@ internal static class NpyElements
         return texts;
     }
 
-    private static TTo[] Convert<TFrom, TTo>(CheckedStream stream, NpyHeader header, string where)
+    private static TTo[] Convert<TFrom, TTo>(Stream stream, NpyHeader header, string where)
         where TFrom : unmanaged, INumber<TFrom>
         where TTo : unmanaged, INumber<TTo>
     {

@@ -50,7 +50,7 @@ internal sealed partial record NpyHeader(NpyType Type, long[] Shape)
     }
 
     /// <summary>Reads a header; what follows it has not been looked at.</summary>
-    internal static (NpyHeader Header, int Length) Read(CheckedStream stream, string where)
+    internal static (NpyHeader Header, int Length) Read(Stream stream, string where)
     {
         Span<byte> start = stackalloc byte[8];
         stream.ReadExactly(start);

@@ -192,11 +192,11 @@ internal sealed class StateDictReader
         if (entry.Length != length || entry.CompressedLength != length || length > _fileLength)
             throw new InvalidDataException($"{entry.FullName} has {entry.Length} bytes instead of {length}");
         var content = new byte[length];
-        using var stream = new CheckedStream(entry.Open());
+        using var stream = entry.Open();
         try
         {
             stream.ReadExactly(content);
-            stream.Finish();
+            ZipEntries.RequireEnd(stream);
         }
         catch (InvalidDataException) when (entry.Crc32 == 0)
         {
