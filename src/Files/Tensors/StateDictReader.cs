@@ -198,9 +198,10 @@ internal sealed class StateDictReader
             stream.ReadExactly(content);
             ZipEntries.RequireEnd(stream);
         }
-        catch (InvalidDataException) when (entry.Crc32 == 0)
+        catch (InvalidDataException) when (entry is { Crc32: 0, CompressionMethod: ZipCompressionMethod.Stored })
         {
             // After torch.serialization.set_crc32_options(False) there are no checksums. The archive objects once all bytes are read.
+            // A compressed entry can fail earlier, and would leave zeros in the content.
         }
 
         return content;

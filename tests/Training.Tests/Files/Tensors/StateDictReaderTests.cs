@@ -1,3 +1,5 @@
+using System.IO.Compression;
+
 namespace Starling.Training.Tests.Files.Tensors;
 
 /// <summary>State dicts that PyTorch saves.</summary>
@@ -77,6 +79,23 @@ public sealed class StateDictReaderTests : IDisposable
         Assert.Equal([0, 1, 2], Assert.Single(read).Data.ToArray());
     }
 
+    [Fact]
+    public void AStoredEntryWithoutChecksum_IsRead()
+    {
+        var path = WriteWithoutChecksum(ZipCompressionMethod.Stored);
+
+        Assert.Equal([7, 1], Assert.Single(StateDictReader.Read(path)).Data.ToArray());
+    }
+
+    // No deflate stream starts with the byte 7.
+    [Fact]
+    public void ADamagedEntryWithoutChecksum_IsRejected()
+    {
+        var path = WriteWithoutChecksum(ZipCompressionMethod.Deflate);
+
+        Refusal.Says("the file is damaged", () => StateDictReader.Read(path));
+    }
+
     [PyTorchTheory]
     [InlineData("torch.save(nn.Linear(2, 1), 'a.pt')", "torch.nn.modules.linear.Linear", "torch.save(model.state_dict(), path)")]
     [InlineData("torch.save({'epoch': 3}, 'a.pt')", "'epoch' is not a tensor")]
@@ -103,6 +122,27 @@ public sealed class StateDictReaderTests : IDisposable
         _folder.Write("a.pt", bytes);
 
         Refusal.Says("the file is damaged (The CRC", () => StateDictReader.Read(_folder["a.pt"]));
+    }
+
+    // Stores a tensor with the bytes 7 and 1, and then changes the method and the checksum in the archive's directory.
+    private string WriteWithoutChecksum(ZipCompressionMethod declared)
+    {
+        const int MethodOffset = 10, ChecksumOffset = 16;
+        var pickle = "}Vw\nctorch._utils\n_rebuild_tensor_v2\n((Vstorage\nctorch\nByteStorage\nV0\nVcpu\nI2\ntQI0\n(I2\nt(I1\nttRs."u8;
+        using var file = new MemoryStream();
+        using (var archive = new ZipArchive(file, ZipArchiveMode.Create))
+        {
+            using (var entry = archive.CreateEntry("a/data.pkl", CompressionLevel.NoCompression).Open())
+                entry.Write(pickle);
+            using (var entry = archive.CreateEntry("a/data/0", CompressionLevel.NoCompression).Open())
+                entry.Write([7, 1]);
+        }
+
+        var bytes = file.ToArray();
+        var header = bytes.AsSpan().LastIndexOf("PK\x01\x02"u8);
+        bytes[header + MethodOffset] = (byte)declared;
+        bytes.AsSpan(header + ChecksumOffset, sizeof(uint)).Clear();
+        return _folder.Write("a.pt", bytes);
     }
 
     private IReadOnlyList<SafeTensor> Save(string script)
