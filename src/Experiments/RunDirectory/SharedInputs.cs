@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Starling.Experiments.RunDirectory;
 
 /// <summary>
@@ -7,7 +5,7 @@ namespace Starling.Experiments.RunDirectory;
 /// hard links to them. It has copies if the file system has no links, or if that directory belongs to another account.
 /// </summary>
 /// <param name="output">The output directory; null: nothing is shared, every run has copies of its own.</param>
-internal sealed partial class SharedInputs(string? output)
+internal sealed class SharedInputs(string? output)
 {
     private const string Name = ".data";
 
@@ -102,18 +100,12 @@ internal sealed partial class SharedInputs(string? output)
     {
         try
         {
-            return OperatingSystem.IsWindows() ? CreateHardLink(target, source, 0) : Link(source, target) == 0;
+            File.CreateHardLink(target, source);
+            return true;
         }
-        catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return false;
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Link(string source, string target);
-
-    [LibraryImport("kernel32", EntryPoint = "CreateHardLinkW", StringMarshalling = StringMarshalling.Utf16)]
-    [return: MarshalAs(UnmanagedType.Bool)]
-    private static partial bool CreateHardLink(string target, string source, nint security);
 }
