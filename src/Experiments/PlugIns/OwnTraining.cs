@@ -3,15 +3,11 @@ namespace Starling.Experiments.PlugIns;
 /// <summary>What a model that runs its own training loop can be combined with: a task's fit or optimizer, or a starling.Client.</summary>
 internal static class OwnTraining
 {
-    /// <summary>A part of <see cref="ClientAlgorithms"/>.</summary>
-    public static IReadOnlyList<string> LaterAlgorithms { get; } =
-        ["diloco", "fedasync", "fedhyper", "dfedavg", "dpsgd", "choco_sgd", "sgp"];
-
     /// <summary>The algorithms whose clients only take plain local steps, and do not count them.</summary>
     public static IReadOnlyList<string> ClientAlgorithms { get; } =
     [
         "fedavg", "fedavgm", "fedopt", "fedadam", "fedyogi", "fedadagrad", "fedau", "mifa", "fedvarp", "dp_fedavg", "noloco",
-        .. LaterAlgorithms,
+        "diloco", "fedasync", "fedhyper", "dfedavg", "dpsgd", "choco_sgd", "sgp",
     ];
 
     // The others also need step counts, the names of tensors, or losses.

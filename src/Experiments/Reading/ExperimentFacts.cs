@@ -15,9 +15,6 @@ internal sealed class ExperimentFacts
         AddSection(ExperimentSchema.Root(experiment.Catalogue), experiment, "");
     }
 
-    /// <summary>The dotted keys that differ from their defaults, and each chosen kind as <c>key=name</c>.</summary>
-    public HashSet<string> Keys { get; } = [];
-
     public int GradientFactor { get; private set; } = 1;
 
     /// <summary>The first key whose effect depends on <c>rounds</c>, or null if the run can be extended.</summary>
@@ -51,10 +48,6 @@ internal sealed class ExperimentFacts
             var kind = option.Name == section.Selector ? section.Kinds.Named((string)value!) : null;
             if (kind is null && (value is null || value.Equals(option.Default)))
                 continue;
-
-            // Of a kind's options, only later ones count, because those of a plug-in can have any name.
-            if (kind is not null || option.IsLater || section.Keys.Any(common => common.Name == option.Name))
-                Keys.Add(kind is null ? key : $"{key}={kind.Name}");
             GradientFactor *= kind?.GradientFactor ?? option.GradientFactor;
             if (option.Kind == OptionKind.Section)
                 AddSection(option.Section!, value!, key);
