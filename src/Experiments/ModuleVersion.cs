@@ -4,18 +4,16 @@ namespace Starling.Experiments;
 
 /// <summary>What a run records about one Python module of the user's.</summary>
 /// <param name="Sha256">The hash of its content. For a notebook, a digest stands for the definitions.</param>
+[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
 internal sealed partial record ModuleVersion(string Sha256)
 {
     /// <summary>The hash without the body of its <see cref="MainBlock"/>, or null if it has none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Sha256WithoutMain { get; init; }
 
     /// <summary>Whether it names the environment, through which a main block can reach the workers.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NamesEnvironment { get; init; }
 
     /// <summary>Where it was found; see <see cref="ImportedFiles"/>. Null if the run does not record it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 
     public static ModuleVersion From(byte[] content)
