@@ -6,22 +6,13 @@ namespace Starling.Experiments.PlugIns;
 /// </summary>
 internal static class BackendSetup
 {
+    private const string Key = "model.cpu_backend";
+
     private static string Line => $"\n  {ResNetModel.CpuBackend.Name}: {ResNetModel.Native}\n";
 
-    /// <summary>Returns the experiment with the key set, or removed for null. Models without that key are left alone.</summary>
-    public static Experiment WithBackend(Experiment experiment, string? backend) =>
-        experiment.Model is var model && experiment.BuiltIn.Model == ResNetModel.Kind.Name
-            ? experiment with { Model = model with { Options = model.Options.With(ResNetModel.CpuBackend.Name, backend) } }
-            : experiment;
-
     /// <summary>Returns the experiment without the key, whether its model is built in or a module.</summary>
-    public static Experiment WithoutBackend(Experiment experiment)
-    {
-        var model = experiment.Model;
-        return HasModuleBackend(experiment)
-            ? experiment with { Model = model with { Options = model.Options.With(ModuleKeys.CpuBackend.Name, null) } }
-            : WithBackend(experiment, null);
-    }
+    public static Experiment WithoutBackend(Experiment experiment) =>
+        HasModuleBackend(experiment) ? experiment.With(Key, null) : WithBackend(experiment, null);
 
     /// <summary>Whether the model is a module of a plug-in that has the key.</summary>
     public static bool HasModuleBackend(Experiment experiment) =>
@@ -37,4 +28,7 @@ internal static class BackendSetup
 
     /// <summary>Returns a resolved file as the versions without the key wrote it.</summary>
     public static string WithoutKey(string resolved) => resolved.Replace(Line, "\n", StringComparison.Ordinal);
+
+    private static Experiment WithBackend(Experiment experiment, string? backend) =>
+        experiment.BuiltIn.Model == ResNetModel.Kind.Name ? experiment.With(Key, backend) : experiment;
 }
