@@ -4,23 +4,12 @@ namespace Starling.Experiments.Setup.Notes;
 internal static class TrainingNotes
 {
     public static IEnumerable<RunFinding> Collect(RunSetup setup) => RunFinding.CreateNotes(
-        [.. DescribeModel(setup), .. DescribeOutputs(setup), .. DescribeGradientCodes(setup), .. ListSamplingNotes(setup)]);
+        [.. DescribeModel(setup), .. DescribeGradientCodes(setup), .. ListSamplingNotes(setup)]);
 
     private static IEnumerable<string> DescribeModel(RunSetup setup)
     {
         if (setup.Problem.Parts is { HasAdapters: true } parts && AdapterSetup.NoteOf(parts.Layout) is { } note)
             yield return note;
-    }
-
-    private static IEnumerable<string> DescribeOutputs(RunSetup setup)
-    {
-        var experiment = setup.Experiment;
-        var name = experiment.Algorithm.Name;
-        if (AlgorithmFacts.ModelCount(experiment) > 1 && !experiment.Evaluation.Personalised)
-        {
-            yield return $"evaluation.personalised: without it, only one of the models of {name} is evaluated; "
-                + "set it to true";
-        }
     }
 
     private static IEnumerable<string> DescribeGradientCodes(RunSetup setup)
