@@ -24,9 +24,6 @@ internal sealed record StoredModel(string Path, ModelDescription Description, De
         }
     }
 
-    /// <summary>Prepares the comparison with the model that an experiment trains.</summary>
-    public StoredModelCheck CompareWith(ModelDescription current, Experiment experiment) => new(this, current, experiment);
-
     /// <exception cref="InputException">The file is damaged.</exception>
     public static StoredModel ReadSafeTensors(string path, Catalogue catalogue)
     {

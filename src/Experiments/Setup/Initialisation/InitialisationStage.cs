@@ -10,7 +10,7 @@ internal sealed record InitialisationStage(Vector Start, ModelDescription Descri
     public static InitialisationStage Run(DataStage loaded, ModelStage model, ComputeTarget target)
     {
         var description = ModelDescription.From(model.Experiment, loaded.Data, model.Network);
-        var comparison = loaded.Pretrained?.CompareWith(description, model.Experiment);
+        var comparison = loaded.Pretrained is { } stored ? new StoredModelCheck(stored, description, model.Experiment) : null;
         var (x0, data) = InitialParameters.Load(model.Experiment, model.Architecture, model.Parts, loaded.Data, comparison);
         return new((model.Architecture.Place ?? target.Place)(x0), description, data);
     }
