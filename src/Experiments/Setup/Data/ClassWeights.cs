@@ -24,7 +24,7 @@ internal static class ClassWeights
             return data;
         if (data.Train is { IsText: true } or { Classes: 0 })
             throw new InputException("model.class_weights: this needs samples with one class label each; remove the key.");
-        var weights = value as ValueList<double> ?? Balance(CountClasses(data));
+        var weights = value as ValueList<double> ?? Balance([.. data.Train.CountLabels(data.TrainingRows())]);
         if (weights.Count != data.Train.Classes)
         {
             throw new InputException(
@@ -33,13 +33,5 @@ internal static class ClassWeights
         }
 
         return data with { Train = data.Train.WithClassWeights([.. weights]) };
-    }
-
-    private static long[] CountClasses(FederatedData data)
-    {
-        var counts = new long[data.Train.Classes];
-        foreach (var row in data.TrainingRows())
-            counts[data.Train.Labels[row]]++;
-        return counts;
     }
 }
