@@ -16,9 +16,7 @@ internal static class ExperimentSchema
             "min_clients", 1,
             "Minimum number of replies. A round with fewer is retried. If it sampled its clients, and this many are available, it is "
             + "skipped instead."),
-        Option.Positive(
-            "round_deadline_seconds", FederationSection.DefaultDeadlineSeconds,
-            "Seconds after which a straggler is dropped from the round."),
+        Option.Positive("round_deadline_seconds", 600, "Seconds after which a straggler is dropped from the round."),
         OrNull(Option.Positive("max_update_norm", null, "Updates with a larger L2 norm are rejected; null: no limit.")) with
         {
             Traits = [Trait.IndividualUpdates.Needed.WithRemedy("use secure_aggregation.range to bound their elements")],

@@ -90,7 +90,7 @@ public sealed class ExternalSetupTests : IDisposable
         var outside = Join(setup);
 
         Assert.DoesNotContain(_folder.Path, ExternalConfiguration.Write(setup));
-        Assert.Equal((Digits.Clients, setup.Samples(Outsider), setup.Kernels), (outside.Clients, outside.Objective.SampleCount, outside.Kernels));
+        Assert.Equal((Digits.Clients, setup.Samples(Outsider), setup.Kernels), (outside.Experiment.Data.ExternalClients, outside.Objective.SampleCount, outside.Kernels));
         Assert.Equal(setup.Architecture.Layout.Dim, outside.Architecture.Layout.Dim);
         Assert.Null(outside.Experiment.Evaluation.Metrics);
         Assert.Equal((setup.Seed, setup.Experiment.Local), (outside.Experiment.Seed, outside.Experiment.Local));
