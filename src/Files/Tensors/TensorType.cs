@@ -18,7 +18,7 @@ internal sealed record TensorType(int Size, TensorType.Conversion ToSingles, boo
         ["F64"] = From<double>(),
         ["F32"] = From<float>(),
         ["F16"] = From<Half>(),
-        ["BF16"] = new(sizeof(ushort), FromBrain, IsInteger: false),
+        ["BF16"] = From<BFloat16>(),
         ["I64"] = From<long>(),
         ["I32"] = From<int>(),
         ["I16"] = From<short>(),
@@ -32,12 +32,4 @@ internal sealed record TensorType(int Size, TensorType.Conversion ToSingles, boo
             Unsafe.SizeOf<T>(),
             (bytes, numbers) => TensorPrimitives.ConvertTruncating(MemoryMarshal.Cast<byte, T>(bytes), numbers),
             IsInteger: T.IsZero(T.CreateTruncating(0.5)));
-
-    // The upper half of a float32.
-    private static void FromBrain(ReadOnlySpan<byte> bytes, Span<float> numbers)
-    {
-        var halves = MemoryMarshal.Cast<byte, ushort>(bytes);
-        for (var i = 0; i < halves.Length; i++)
-            numbers[i] = BitConverter.Int32BitsToSingle(halves[i] << 16);
-    }
 }
