@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace Starling.Algorithms.Codec;
 
 /// <summary>
@@ -10,8 +8,6 @@ internal static class StateLayout
 {
     public static string Describe(Type type)
     {
-        if (type.GetCustomAttribute<UnionAttribute>() is { } union)
-            return string.Join(" | ", union.Cases.Select(Describe));
         if (!type.IsClass || type.GetMethod("<Clone>$") is null)
             return type.Name;
         var fields = type.GetConstructors().MaxBy(constructor => constructor.GetParameters().Length)!.GetParameters();

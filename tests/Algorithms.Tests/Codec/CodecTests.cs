@@ -36,13 +36,6 @@ public sealed class CodecTests
     }
 
     [Fact]
-    public void Decode_OfAUnion_GivesTheCaseThatWasSent()
-    {
-        Assert.Equal(new Left(3), Roundtrip<Either>(new Left(3)));
-        Assert.Equal([1, 2, 3, 4, 5], Assert.IsType<Right>(Roundtrip<Either>(new Right(Vector.Of(1, 2, 3, 4, 5)))).X.ToArray());
-    }
-
-    [Fact]
     public void VectorsAndLongNumbers_ComeBack_AndAreSummed()
     {
         var value = new Several([Vector.Of(1, 2, 3, 4, 5), Vector.Of(6, 7, 8, 9, 10)], [long.MinValue, 3]);
@@ -88,11 +81,7 @@ public sealed class CodecTests
     }
 
     [Fact]
-    public void Decode_OfAnUnknownTagOrMark_Throws()
-    {
-        Assert.Throws<CodecException>(() => Decode<Either>([2, 0, 0, 0, 0]));
-        Assert.Throws<CodecException>(() => Decode<Maybe>([2, .. new byte[40]]));
-    }
+    public void Decode_OfAnUnknownMark_Throws() => Assert.Throws<CodecException>(() => Decode<Maybe>([2, .. new byte[40]]));
 
     [Fact]
     public void Decode_OfRandomBytes_ThrowsOrEncodesToTheSameBytes()
@@ -128,7 +117,7 @@ public sealed class CodecTests
     {
         var seen = new List<Vector>();
         var (x, y, z) = (Vector.Zeros(5), Vector.Zeros(5), Vector.Zeros(5));
-        new Codec<All>().Visit(new(new(1, 2, 3, 4, []), new Right(x), new(null, y), Packet.Dense(z)), seen.Add);
+        new Codec<All>().Visit(new(new(1, 2, 3, 4, []), new Inner(x), new(null, y), Packet.Dense(z)), seen.Add);
         Assert.Equal([x, y, z], seen);
     }
 
@@ -140,7 +129,7 @@ public sealed class CodecTests
     }
 
     private static All Sample() => new(
-        new(1, 2, 3, 4, [5, 6]), new Right(Vector.Of(1, 2, 3, 4, 5)), new(Vector.Zeros(5), Vector.Zeros(5)), Packet.Dense(Vector.Of(1, 2)));
+        new(1, 2, 3, 4, [5, 6]), new Inner(Vector.Of(1, 2, 3, 4, 5)), new(Vector.Zeros(5), Vector.Zeros(5)), Packet.Dense(Vector.Of(1, 2)));
 
     private static T Roundtrip<T>(T value)
         where T : class => Decode<T>(new Codec<T>().Encode(value).Bytes.ToArray());
@@ -162,14 +151,9 @@ public sealed class CodecTests
 
     private sealed record Maybe(Vector? Y, Vector X);
 
-    [Union(typeof(Left), typeof(Right))]
-    private abstract record Either;
+    private sealed record Inner(Vector X);
 
-    private sealed record Left(int A) : Either;
-
-    private sealed record Right(Vector X) : Either;
-
-    private sealed record All(Numbers Numbers, Either Either, Maybe Maybe, Packet Packet);
+    private sealed record All(Numbers Numbers, Inner Inner, Maybe Maybe, Packet Packet);
 
     private sealed record Sums(Vector X, double Weight, int[] Counts);
 
