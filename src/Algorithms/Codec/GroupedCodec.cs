@@ -1,18 +1,7 @@
 namespace Starling.Algorithms.Codec;
 
-/// <summary>One value for each of some numbered groups. Adding two of these adds the values of the groups that both have.</summary>
-/// <param name="groups">The groups, in ascending order.</param>
-/// <param name="values">Their values.</param>
-internal sealed class Grouped<T>(int[] groups, T[] values)
-    where T : class
-{
-    public int[] Groups => groups;
-
-    public T[] Values => values;
-}
-
 /// <summary>Encodes the number of groups as an int32, and then each group's int32 number and its value.</summary>
-internal sealed class GroupedCodec<T> : FieldCodec
+internal class GroupedCodec<T> : FieldCodec
     where T : class
 {
     private readonly FieldCodec _value = FieldCodecs.For(typeof(T));
@@ -35,11 +24,11 @@ internal sealed class GroupedCodec<T> : FieldCodec
     {
         var count = from.Read<int>();
         if (count < 0 || count > from.Left / sizeof(int))
-            throw new CodecException($"The data declares {count} groups, but only {from.Left} bytes remain.");
+            throw new CodecException($"The data declares {count} entries, but only {from.Left} bytes remain.");
         var (groups, values) = (new int[count], new T[count]);
         for (var i = 0; i < count; i++)
             (groups[i], values[i]) = (from.Read<int>(), (T)_value.Read(ref from));
-        return new Grouped<T>(groups, values);
+        return Create(groups, values);
     }
 
     public override object Add(object into, object value)
@@ -66,10 +55,12 @@ internal sealed class GroupedCodec<T> : FieldCodec
         Array.ForEach(((Grouped<T>)value).Values, each => _value.Visit(each, visit));
 
     public override object Replace(object value, Func<object, object> with) =>
-        new Grouped<T>(((Grouped<T>)value).Groups, Array.ConvertAll(((Grouped<T>)value).Values, each => (T)_value.Replace(each, with)));
+        Create(((Grouped<T>)value).Groups, Array.ConvertAll(((Grouped<T>)value).Values, each => (T)_value.Replace(each, with)));
+
+    protected virtual Grouped<T> Create(int[] groups, T[] values) => new(groups, values);
 
     // The vectors of the second term are recycled with it.
-    private static Vector Copy(object leaf)
+    protected static Vector Copy(object leaf)
     {
         var copy = ((Vector)leaf).Clone();
         VectorScope.KeepOutside(copy);

@@ -3,7 +3,7 @@ using System.Reflection;
 namespace Starling.Algorithms.Codec;
 
 /// <summary>A positional record: its fields one after another, in the order of its constructor.</summary>
-internal sealed class RecordCodec : FieldCodec
+internal class RecordCodec : FieldCodec
 {
     private readonly ConstructorInvoker? _construct;
     private readonly MethodInvoker[]? _getters;

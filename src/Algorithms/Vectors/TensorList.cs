@@ -7,9 +7,4 @@ internal sealed class TensorList(Vector[] items)
 }
 
 /// <summary>The tensors of several clients, one client after another. Adding two of these concatenates them.</summary>
-internal sealed class GatheredTensors(int[] clients, TensorList tensors)
-{
-    public int[] Clients => clients;
-
-    public TensorList Tensors => tensors;
-}
+internal sealed record GatheredTensors(int[] Clients, TensorList Tensors);
