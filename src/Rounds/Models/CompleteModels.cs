@@ -23,8 +23,6 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
     public NodeAccuracies? NodeAccuracies => shared.NodeAccuracies;
 
     /// <summary>Of the shared part, on which alone nodes are to agree.</summary>
-    public double? ConsensusDistance => shared.ConsensusDistance;
-
     public double? MeasureDistanceFromLastMean() => shared.MeasureDistanceFromLastMean();
 
     public string? Remark => shared.Remark;

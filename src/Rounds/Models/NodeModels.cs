@@ -31,16 +31,6 @@ internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read
 
     public NodeAccuracies NodeAccuracies => field ??= new(setup, isAbsent);
 
-    /// <summary>(1/N) Σ ‖x_i − x̄‖², in double.</summary>
-    public double? ConsensusDistance
-    {
-        get
-        {
-            FormMean();
-            return MeasureDistanceFromLastMean();
-        }
-    }
-
     /// <inheritdoc/>
     public int Count => setup.Clients;
 

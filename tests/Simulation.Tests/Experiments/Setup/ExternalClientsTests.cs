@@ -110,7 +110,5 @@ public sealed class ExternalClientsTests : IDisposable
         public Vector Model => setup.Problem.X0;
 
         public IReadOnlyList<Vector> NodeModels => [];
-
-        public double? ConsensusDistance => null;
     }
 }
