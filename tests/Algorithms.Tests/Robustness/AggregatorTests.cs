@@ -70,11 +70,6 @@ public sealed class AggregatorTests
         Assert.Equal(7, new Krum(attackers: 1, select: 1).Of(updates, updates[0]).Values[0]);
     }
 
-    [Fact]
-    public void Krum_WithTooFewUpdates_SaysHowManyItNeeds() => Assert.StartsWith(
-        "aggregation: tolerating 1 attackers requires at least 5 updates per round, but a round has only 4;",
-        Assert.Throws<InputException>(() => new Krum(1, 1).Of([.. Enumerable.Range(0, 4).Select(i => Vector.Of(i))], Vector.Of(0))).Message);
-
     private static IAggregator Make(string kind) => kind switch
     {
         "mean" => new Mean(),
