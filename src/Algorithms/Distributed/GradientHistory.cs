@@ -16,7 +16,7 @@ internal sealed record GradientHistory(Gathered Points, Gathered Gradients, doub
         var distances =
             from i in Enumerable.Range(0, theta.Length)
             from j in Enumerable.Range(0, i)
-            select i + dropped < old ? Between(i + dropped, j + dropped) : Distance(theta[i], theta[j]);
+            select i + dropped < old ? Between(i + dropped, j + dropped) : Vector.Distance(theta[i], theta[j]);
         return new(kept, Last(Gradients, gradients, limit), [.. distances]);
     }
 
@@ -32,7 +32,7 @@ internal sealed record GradientHistory(Gathered Points, Gathered Gradients, doub
             Enumerable.Range(0, i + 1).Select(j => i == j ? 1 + noise : Kernel(Between(i, j))).ToArray())]);
         return theta =>
         {
-            var weights = system.Solve(Array.ConvertAll(points, point => Kernel(Distance(theta, point))));
+            var weights = system.Solve(Array.ConvertAll(points, point => Kernel(Vector.Distance(theta, point))));
             var mu = theta.ZerosLike();
             for (var i = 0; i < weights.Length; i++)
                 mu.Add(weights[i], Gradients.Vectors[i]);
@@ -48,13 +48,6 @@ internal sealed record GradientHistory(Gathered Points, Gathered Gradients, doub
 
     private static Gathered Last(Gathered first, Gathered second, int count) =>
         new([.. first.Clients.Concat(second.Clients).TakeLast(count)], [.. first.Vectors.Concat(second.Vectors).TakeLast(count)]);
-
-    private static double Distance(Vector a, Vector b)
-    {
-        using var scope = new VectorScope();
-        var difference = a - b;
-        return Math.Sqrt(difference.Dot(difference));
-    }
 
     private double Between(int i, int j) => Distances[(i * (i - 1) / 2) + j];
 }

@@ -24,7 +24,7 @@ internal sealed class GeometricMedian(int iterations, double epsilon) : IAggrega
         var z = Coordinates.Mean(vectors);
         for (var iteration = 0; iteration < iterations; iteration++)
         {
-            var weights = vectors.Select(vector => 1 / Math.Max(epsilon, Distance(vector, z))).ToArray();
+            var weights = vectors.Select(vector => 1 / Math.Max(epsilon, Vector.Distance(vector, z))).ToArray();
             var sum = weights.Sum();
             z.Scale(0);
             for (var i = 0; i < weights.Length; i++)
@@ -32,12 +32,5 @@ internal sealed class GeometricMedian(int iterations, double epsilon) : IAggrega
         }
 
         return z;
-    }
-
-    private static double Distance(Vector x, Vector y)
-    {
-        using var scope = new VectorScope();
-        var difference = x - y;
-        return Math.Sqrt(difference.Dot(difference));
     }
 }

@@ -99,12 +99,7 @@ internal sealed class IntegerSums(IntegerLayout layout) : StateCodec
 
     public override object Decode(WireBuffer encoded) => WireBuffer.Of(Checked(encoded).Bytes);
 
-    public override byte[] Digest(object state)
-    {
-        var fingerprint = new Fingerprint();
-        fingerprint.Append(((WireBuffer)state).Bytes);
-        return fingerprint.Finish();
-    }
+    public override byte[] Digest(object state) => Fingerprint.Of(((WireBuffer)state).Bytes);
 
     public override void Recycle(object state, object? by = null)
     {

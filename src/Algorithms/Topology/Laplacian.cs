@@ -54,13 +54,13 @@ internal sealed class Laplacian
     {
         var (x, r) = (new double[Nodes], (double[])b.Clone());
         var z = Preconditioned(r);
-        var (p, product) = (z, Spectrum.Dot(r, z));
-        var target = Tolerance * Tolerance * Spectrum.Dot(b, b);
-        for (var step = 0; step < MostIterations && Spectrum.Dot(r, r) > target; step++)
+        var (p, product) = (z, Qr.Dot(r, z));
+        var target = Tolerance * Tolerance * Qr.Dot(b, b);
+        for (var step = 0; step < MostIterations && Qr.Dot(r, r) > target; step++)
         {
             cancellation.ThrowIfCancellationRequested();
             var lp = Apply(p);
-            var length = product / Spectrum.Dot(p, lp);
+            var length = product / Qr.Dot(p, lp);
             if (!double.IsFinite(length))
                 break;
             for (var i = 0; i < x.Length; i++)
@@ -71,7 +71,7 @@ internal sealed class Laplacian
 
             z = Preconditioned(r);
             var before = product;
-            product = Spectrum.Dot(r, z);
+            product = Qr.Dot(r, z);
             p = [.. p.Zip(z, (old, next) => next + (product / before * old))];
         }
 

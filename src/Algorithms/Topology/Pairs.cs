@@ -36,12 +36,8 @@ internal static class Pairs
     private static IEnumerable<(int A, int B)> Circle(int n, int r) =>
         Enumerable.Range(1, (n / 2) - 1).Select(k => ((r + k) % (n - 1), (r - k + n - 1) % (n - 1))).Prepend((n - 1, r));
 
-    private static IEnumerable<(int A, int B)> Random(int n, RandomKey key)
-    {
-        int[] order = [.. Enumerable.Range(0, n)];
-        key.Stream(Purpose.Pairing).Shuffle<int>(order);
-        return order.Chunk(2).Select(pair => (pair[0], pair[1]));
-    }
+    private static IEnumerable<(int A, int B)> Random(int n, RandomKey key) =>
+        key.Stream(Purpose.Pairing).NextPermutation(n).Chunk(2).Select(pair => (pair[0], pair[1]));
 
     private static MixingMatrix Matched(int n, IEnumerable<(int A, int B)> pairs) => new Graph(n, pairs).Metropolis();
 }
