@@ -35,7 +35,7 @@ internal sealed record Connectivity(double Chi1, double Chi2)
             c *= 2;
         var rows = Enumerable.Range(0, graph.Nodes).Select(i => graph.Neighbours(i).Select(j => new Edge(j, (float)(1 / c)))
             .Append(new(i, (float)(1 - (graph.Neighbours(i).Count / c)))).OrderBy(edge => edge.From).ToArray());
-        return c * (1 - Spectrum.Lambda(new MixingMatrix([.. rows])));
+        return c * (1 - Spectrum.Lambda([new MixingMatrix([.. rows])]));
     }
 
     // G_ii + G_jj − 2G_ij of an edge (i, j), G = (Lap + 11ᵀ/N)⁻¹.

@@ -21,7 +21,7 @@ public sealed class MixingTests
         run.Rounds(1);
 
         Assert.All(run.Mean.Zip(mean), pair => Assert.Equal(pair.First, pair.Second, 1e-5));
-        Assert.True(run.Consensus <= before * Math.Pow(Spectrum.Lambda(w), 2 * steps) * (1 + 1e-5));
+        Assert.True(run.Consensus <= before * Math.Pow(Spectrum.Lambda([w]), 2 * steps) * (1 + 1e-5));
     }
 
     [Fact]

@@ -58,7 +58,7 @@ public sealed class SameBitsTests
         Print("vectors", Vectors());
         Print("compressors", Wire.Kinds.Cast<object[]>().SelectMany(kind => Wire.Bytes(Wire.Compressor((string)kind[0]).Pack(Wire.Normal(1003), Wire.Key))));
         Print("participation", Participation());
-        Print("topologies", Bytes(((string[])["ring", "exponential"]).Select(kind => Spectrum.Lambda(Graphs.Of(kind, 8)))));
+        Print("topologies", Bytes(((string[])["ring", "exponential"]).Select(kind => Spectrum.Lambda([Graphs.Of(kind, 8)]))));
         Print("algorithms", EveryServerBasedAlgorithmTests.StatesAfter(3, name => !_ownLines.Contains(name)));
         Print("gossip", EveryDecentralisedAlgorithmTests.StatesAfter(3, name => !_ownLines.Contains(name)));
         Print("rounding", Rounded(16).Concat(Rounded(32)));

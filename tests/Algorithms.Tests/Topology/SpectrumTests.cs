@@ -35,7 +35,7 @@ public sealed class SpectrumTests
         var exact = nodes == 2 ? 0 : (1 + (2 * Math.Cos(2 * Math.PI / nodes))) / 3;
 
         // Stored in float32, the rows sum to 1 within 1e-7.
-        Assert.Equal(exact, Spectrum.Lambda(w), 1e-7);
+        Assert.Equal(exact, Spectrum.Lambda([w]), 1e-7);
     }
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class SpectrumTests
             ? new Graph(pathLength, Enumerable.Range(1, pathLength - 1).Select(i => (i - 1, i))).Metropolis()
             : Graphs.Build("torus", new(16_384, default)).First;
 
-        Assert.Equal(1, (1 - Spectrum.Lambda(graph)) / (scale * Wave(period)), 1e-5);
+        Assert.Equal(1, (1 - Spectrum.Lambda([graph])) / (scale * Wave(period)), 1e-5);
     }
 
     [Slow]
@@ -78,9 +78,9 @@ public sealed class SpectrumTests
         const int half = 1000;
         var w = new MixingMatrix([.. Enumerable.Range(0, 2 * half).Select(i =>
             new Edge[] { new(i, 0.5f), new((i + 2) % (2 * half), 0.25f), new(i ^ 1, 0.25f) }.OrderBy(edge => edge.From).ToArray())]);
-        var lanczos = Spectrum.Lambda(w, new MixingMatrix([.. Enumerable.Range(0, 2 * half).Select(i => new Edge[] { new(i, 1) })]));
+        var lanczos = Spectrum.Lambda([w, new MixingMatrix([.. Enumerable.Range(0, 2 * half).Select(i => new Edge[] { new(i, 1) })])]);
 
-        Assert.InRange(Spectrum.Lambda(w), lanczos - 1e-9, 1 - 1e-9);
+        Assert.InRange(Spectrum.Lambda([w]), lanczos - 1e-9, 1 - 1e-9);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class SpectrumTests
     {
         var w = Graphs.Build("ring", new(12, default)).First;
 
-        Assert.Equal(Math.Pow(Spectrum.Lambda(w), 2), Spectrum.Lambda(w, w), 1e-9);
+        Assert.Equal(Math.Pow(Spectrum.Lambda([w]), 2), Spectrum.Lambda([w, w]), 1e-9);
     }
 
     [Fact]
@@ -119,6 +119,6 @@ public sealed class SpectrumTests
         var w = Graphs.Build("random-regular", new(1024, new RandomKey(1)), ("degree", 10)).First;
 
         // A random d-regular graph has λ near (1 + 2√(d − 1)) / (d + 1).
-        Assert.InRange(Spectrum.Lambda(w), 0.6, 0.68);
+        Assert.InRange(Spectrum.Lambda([w]), 0.6, 0.68);
     }
 }

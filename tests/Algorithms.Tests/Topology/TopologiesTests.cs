@@ -192,7 +192,7 @@ public sealed class TopologiesTests
             var nodes = new Nodes(8, _key);
             return parts.Distinct().Count() > 1
                 ? Assert.Throws<InputException>(() => nodes.Joined(edges)).Faults.Count == 1
-                : Spectrum.Lambda(nodes.Joined(edges).First) < 1 - 1e-4;
+                : Spectrum.Lambda([nodes.Joined(edges).First]) < 1 - 1e-4;
         }).QuickCheckThrowOnFailure();
 
     private static string Describe(MixingMatrix w) =>
