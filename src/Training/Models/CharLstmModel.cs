@@ -27,7 +27,7 @@ internal static class CharLstmModel
         layout.Add("fc.weight", task.Outputs, Hidden).Add("fc.bias", task.Outputs);
         // Both the LSTM and the linear layer go by the hidden units.
         InitialValues[] initial = [Initialiser.Normal, .. Enumerable.Repeat(Initialiser.Uniform(Hidden), layout.Slots.Count - 1)];
-        return task.ByTorch(layout, initial, device => TorchGenerator.RunExclusively(() => Model(task.Outputs, device)).WithHead()) with
+        return task.ByTorch(layout, initial, device => TorchGenerator.RunExclusively(() => Model(task.Outputs, device))) with
         {
             Vocabulary = Characters,
             Layers = [Layer.Representation, Layer.Outputs],
@@ -40,10 +40,14 @@ internal static class CharLstmModel
         var lstm = nn.LSTM(Width, Hidden, Layers, batchFirst: true, device: device);
         var linear = nn.Linear(Hidden, outputs, device: device);
         nn.Module[] modules = [embedding, lstm, linear];
-        return new([.. modules.SelectMany(module => module.parameters())], x =>
+        Tensor[] parameters = [.. modules.SelectMany(module => module.parameters())];
+        return new(parameters, x => Pass(x).Outputs) { Both = Pass };
+
+        (Tensor Outputs, Tensor Representation) Pass(Tensor x)
         {
             var (steps, _, _) = lstm.call(embedding.call(x.to_type(int64)));
-            return steps.select(1, -1);
-        });
+            var z = steps.select(1, -1);
+            return (nn.functional.linear(z, parameters[^2], parameters[^1]), z);
+        }
     }
 }

@@ -33,18 +33,6 @@ internal sealed record TorchModel(Tensor[] Parameters, Func<Tensor, Tensor> Forw
         return (outputs, outputs);
     }
 
-    /// <summary>The model whose last parameters are a linear layer on what this one gives.</summary>
-    public TorchModel WithHead()
-    {
-        return this with { Forward = x => Pass(x).Outputs, Both = Pass };
-
-        (Tensor Outputs, Tensor Representation) Pass(Tensor x)
-        {
-            var z = Forward(x);
-            return (nn.functional.linear(z, Parameters[^2], Parameters[^1]), z);
-        }
-    }
-
     /// <summary>A model that is a function of its parameters.</summary>
     public static TorchModel From(ParameterLayout layout, ForwardPass forward, Device device)
     {
