@@ -8,15 +8,15 @@ namespace Starling.Algorithms.Participation;
 /// <param name="count">Participants per round K, 1 to N.</param>
 internal abstract class GuidedParticipation(Population population, int count) : IParticipation
 {
+    /// <summary>The length of the loss or utility that a client reports.</summary>
+    public const int ReportBytes = sizeof(double);
+
     /// <summary>The needs of every kind that selects clients by their losses.</summary>
     public static TraitClaim[] LossTraits =>
         [Trait.Server.Needed, Trait.ClientData.Needed, Trait.LossValues.Needed, Trait.LossReports.Needed, Trait.CommonModel.Needed];
 
     /// <summary>Participants per round K.</summary>
     public int Count => count;
-
-    /// <summary>Bytes that each reporting client sends for the selection in a round.</summary>
-    public virtual int ReportBytes => sizeof(double);
 
     public Population Population => population;
 

@@ -40,8 +40,6 @@ internal sealed class PowerOfChoice(Population population, int count, int candid
         return drawn;
     }
 
-    int[]? ILossParticipation.Candidates(int round) => Candidates(round);
-
     public int[] Participants(int round, IReadOnlyList<double> losses) =>
         [.. Candidates(round).OrderByDescending(client => losses[client]).Take(Count).Order()];
 

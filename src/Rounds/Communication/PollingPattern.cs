@@ -12,8 +12,7 @@ internal sealed class PollingPattern(RunSetup setup) : ServerPattern(setup)
             outcome = outcome with { Receivers = candidates, BytesDown = [.. Enumerable.Repeat(modelBytes, candidates.Length)] };
         }
 
-        var reportBytes = (Setup.Participation as GuidedParticipation)?.ReportBytes ?? RoundOutcome.BytesOfLoss;
-        return outcome with { Scored = outcome.Receivers, ReportBytes = reportBytes };
+        return outcome with { Scored = outcome.Receivers };
     }
 
     public override string? ExplainEstimate(DryRun lengths)

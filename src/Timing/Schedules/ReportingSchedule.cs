@@ -56,7 +56,7 @@ internal sealed class ReportingSchedule(ISchedule rounds, ClientTimes times, Gui
         var (slowest, busy) = (0L, 0.0);
         foreach (var client in candidates)
         {
-            var (down, up) = times.OfMessages(client, work.Send(client, _version), selection.ReportBytes);
+            var (down, up) = times.OfMessages(client, work.Send(client, _version), GuidedParticipation.ReportBytes);
             var losses = times.OfLosses(client, selection.Population.Samples(client));
             _polls[client] = Add(_polls[client], new(down, losses, up, Late: 0, Lost: 0));
             (slowest, busy) = (Math.Max(slowest, down + losses + up), busy + down + losses + up);
@@ -90,7 +90,7 @@ internal sealed class ReportingSchedule(ISchedule rounds, ClientTimes times, Gui
         public void Begin(int client, int version, long end) => work.Begin(client, version, end);
 
         public long? Length(int client, int version) =>
-            work.Length(client, version) + (selection is ILossParticipation ? 0 : selection.ReportBytes);
+            work.Length(client, version) + (selection is ILossParticipation ? 0 : GuidedParticipation.ReportBytes);
 
         public void Abandon(int client, int version) => work.Abandon(client, version);
     }
