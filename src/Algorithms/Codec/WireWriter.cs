@@ -5,9 +5,6 @@ internal ref struct WireWriter(Span<byte> bytes)
 {
     private Span<byte> _rest = bytes;
 
-    /// <summary>Bytes not yet written.</summary>
-    public readonly int Left => _rest.Length;
-
     /// <summary>Writes the bytes of a number.</summary>
     public void Write<T>(T value)
         where T : unmanaged

@@ -31,9 +31,6 @@ internal sealed class GaussianProcess : IDisposable
     /// <summary>The values v_j at these points.</summary>
     public IReadOnlyList<double> Values => _values;
 
-    /// <summary>Variance σ² of scaled values.</summary>
-    public double Noise => _options.Noise;
-
     /// <summary>Adds a value; of more than H the oldest goes.</summary>
     public void Add(Vector at, double value)
     {

@@ -20,9 +20,7 @@ internal abstract class ClientSlot(string name, Type type, object? initial)
     public abstract void Load(object? value, LocalContext ctx);
 
     /// <summary>Returns the value after the call.</summary>
-    /// <param name="value">The value before the call.</param>
-    /// <param name="ctx">The call.</param>
-    public abstract object? Save(object? value, LocalContext ctx);
+    public abstract object? Save(LocalContext ctx);
 
     /// <summary>Returns the client's entries for state.npz.</summary>
     public virtual IEnumerable<StateValue> Report(object? value) => [];
@@ -93,7 +91,7 @@ internal sealed class ClientSlots
     {
         var next = IsEmpty ? values : new object?[_slots.Length];
         for (var i = 0; i < _slots.Length; i++)
-            next[i] = _slots[i].Save(values[i], ctx);
+            next[i] = _slots[i].Save(ctx);
         return next;
     }
 
@@ -107,7 +105,7 @@ internal sealed class OptimizerSlot() : ClientSlot("Optimizer", typeof(Optimizer
 {
     public override void Load(object? value, LocalContext ctx) => ctx.Optimizer = (OptimizerState?)value;
 
-    public override object? Save(object? value, LocalContext ctx) => ctx.Optimizer;
+    public override object? Save(LocalContext ctx) => ctx.Optimizer;
 }
 
 /// <summary>The personal part v_i of the model, shape (p). It is an array, because every vector in a state has the length of x.</summary>
@@ -115,7 +113,7 @@ internal sealed class PersonalSlot(ModelParts parts) : ClientSlot("Personal", ty
 {
     public override void Load(object? value, LocalContext ctx) => ctx.Personal = new(parts, (float[])value!, ctx);
 
-    public override object? Save(object? value, LocalContext ctx) => ctx.Personal!.Result();
+    public override object? Save(LocalContext ctx) => ctx.Personal!.Result();
 
     public override IEnumerable<StateValue> Report(object? value) => [StateValue.Of("personal", Vector.Of((float[])value!))];
 }
@@ -129,7 +127,7 @@ internal sealed class PersonalOptimizerSlot() : ClientSlot("PersonalOptimizer", 
             ctx.Personal!.Optimizer!.LoadState(kept);
     }
 
-    public override object? Save(object? value, LocalContext ctx) => ctx.Personal!.Optimizer!.SaveState();
+    public override object? Save(LocalContext ctx) => ctx.Personal!.Optimizer!.SaveState();
 }
 
 /// <summary>The state of <c>compression.up</c>, such as the warm start of a low-rank compressor.</summary>
@@ -137,7 +135,7 @@ internal sealed class CompressorSlot() : ClientSlot("Compressor", typeof(int[]),
 {
     public override void Load(object? value, LocalContext ctx) => ctx.CompressorState.Value = (int[]?)value;
 
-    public override object? Save(object? value, LocalContext ctx) => ctx.CompressorState.Value;
+    public override object? Save(LocalContext ctx) => ctx.CompressorState.Value;
 }
 
 /// <summary>A group of the module's buffers.</summary>
@@ -146,7 +144,7 @@ internal sealed class BufferSlot(string name, BufferGroup group, ModelParts part
 {
     public override void Load(object? value, LocalContext ctx) => group.Put((float[])value!, ctx.Buffers!.Values);
 
-    public override object? Save(object? value, LocalContext ctx) => ctx.Buffers!.Result(group, ctx);
+    public override object? Save(LocalContext ctx) => ctx.Buffers!.Result(group, ctx);
 
     public override IEnumerable<StateValue> Report(object? value) => [StateValue.Of("personal", Vector.Of((float[])value!))];
 }

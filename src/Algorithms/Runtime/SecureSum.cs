@@ -93,8 +93,6 @@ internal sealed class IntegerSums(IntegerLayout layout) : StateCodec
 
     public override int Size(object state) => ((WireBuffer)state).Length;
 
-    internal override long LeastSize(long dim) => layout.Length;
-
     public override WireBuffer Encode(object state) => WireBuffer.Of(((WireBuffer)state).Bytes);
 
     public override object Decode(WireBuffer encoded) => WireBuffer.Of(Checked(encoded).Bytes);

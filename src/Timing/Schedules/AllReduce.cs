@@ -40,7 +40,7 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
     {
         "star" => Star(clients, root),
         "halving" => Halving(clients),
-        "hierarchical" => Hierarchical(clients, sites),
+        "hierarchical" => Hierarchical(sites),
         _ => isCompressed ? Gathering(clients) : Ring(clients),
     };
 
@@ -112,7 +112,7 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
     private static AllReduce Gathering(int n) => new("ring", n - 1, (step, i, lengths) => ((i + 1) % n, lengths[(i - step + n) % n]));
 
     // Half a ring within each site, a whole one among the clients of equal place in their sites, and the other half.
-    private static AllReduce Hierarchical(int clients, Site[]? sites)
+    private static AllReduce Hierarchical(Site[]? sites)
     {
         if (sites is null || sites.Any(site => site.Clients != sites[0].Clients))
         {

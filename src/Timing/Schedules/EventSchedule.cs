@@ -189,11 +189,7 @@ internal abstract class ClosingRule(ServerState server)
     /// <param name="times">Nanoseconds of every dispatch of a client, shape (N).</param>
     public virtual double[]? Shares(long[] times) => null;
 
-    public virtual void Save(BinaryWriter to)
-    {
-    }
+    public abstract void Save(BinaryWriter to);
 
-    public virtual void Load(BinaryReader from)
-    {
-    }
+    public abstract void Load(BinaryReader from);
 }

@@ -13,9 +13,6 @@ internal sealed class DenseStack(IReadOnlyList<Dense> layers, LossKind loss, Pro
     private readonly float[] _columnSums = new float[layers.Max(layer => layer.Outputs)];
     private int _room;
 
-    /// <summary>Width of the inputs.</summary>
-    public int Inputs => layers[0].Inputs;
-
     /// <summary>Width of the outputs.</summary>
     public int Outputs => layers[^1].Outputs;
 

@@ -20,11 +20,11 @@ internal sealed class Attributes
         _entries = entries;
     }
 
-    public static int ToInteger(JsonElement value, string name, int min, int max = MaxInteger)
+    public static int ToInteger(JsonElement value, string name, int min)
     {
         var number = 0;
-        var isValid = value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out number) && number >= min && number <= max;
-        GraphCheck.Require(isValid, $"'{name}' must hold integers from {min} to {max}");
+        var isValid = value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out number) && number >= min && number <= MaxInteger;
+        GraphCheck.Require(isValid, $"'{name}' must hold integers from {min} to {MaxInteger}");
         return number;
     }
 

@@ -7,15 +7,9 @@ namespace Starling.Training.Graphs.Operators;
 /// <summary>Max pooling, with sliding or adaptive windows.</summary>
 internal sealed class MaxPoolOperator(PoolingRule windows) : PoolingOperator(windows)
 {
-    /// <summary>Creates a pooling whose kernel, stride and padding have one entry for each spatial axis.</summary>
-    public MaxPoolOperator(int[] kernel, int[] stride, int[] padding, bool roundsUp)
-        : this(new SlidingWindows(kernel, stride, padding, roundsUp))
-    {
-    }
-
     /// <summary>Creates a pooling with a square window.</summary>
     public MaxPoolOperator(int side, int stride, int padding)
-        : this([side, side], [stride, stride], [padding, padding], roundsUp: false)
+        : this(new SlidingWindows([side, side], [stride, stride], [padding, padding], RoundsUp: false))
     {
     }
 

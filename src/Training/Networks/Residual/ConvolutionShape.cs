@@ -7,8 +7,6 @@ internal readonly record struct MapShape(int Height, int Width, int Channels)
 
     public int Size => checked(Positions * Channels);
 
-    public bool Contains(int y, int x) => (uint)y < (uint)Height && (uint)x < (uint)Width;
-
     /// <summary>Returns the index of a position's first channel in the maps of a batch.</summary>
     public nint IndexOf(int sample, int y, int x) => (((((nint)sample * Height) + y) * Width) + x) * Channels;
 }

@@ -68,7 +68,7 @@ internal sealed class ConvolutionReference(ConvolutionShape shape, float[] weigh
             {
                 var row = top + (tap / shape.Columns.Size * shape.Rows.Dilation);
                 var column = left + (tap % shape.Columns.Size * shape.Columns.Dilation);
-                if (!shape.Input.Contains(row, column))
+                if (row < 0 || row >= shape.Input.Height || column < 0 || column >= shape.Input.Width)
                     continue;
                 var first = (int)shape.Input.IndexOf(at / shape.Output.Size, row, column) + (output / shape.GroupOutputs * shape.GroupChannels);
                 for (var c = 0; c < shape.GroupChannels; c++)
