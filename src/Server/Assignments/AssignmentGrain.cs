@@ -50,7 +50,7 @@ internal sealed class AssignmentGrain(SiloResources silo) : Grain, IAssignmentGr
             throw new OrleansException(interruption.Reason);
         message.ToBroadcast().Recycle();
         var sums = Array.ConvertAll(result.Branches, branch => branch.Sum is { } sum ? Encoded(sum.Take(codec), codec) : null);
-        Payload.Join(sums, isDirect: true);
+        Payload.Join(sums);
         return result with { Branches = Array.ConvertAll(result.Branches, branch => branch with { Sum = null }), Sums = sums };
     }
 

@@ -25,9 +25,6 @@ internal sealed class Payload
     [NonSerialized]
     private long _load;
 
-    [NonSerialized]
-    private bool _isDirect;
-
     /// <summary>Wraps a buffer, which must not be changed afterwards.</summary>
     public Payload(WireBuffer buffer) => _buffer = buffer;
 
@@ -43,13 +40,12 @@ internal sealed class Payload
     public static long LengthOf(IEnumerable<Payload?>? payloads) => payloads?.Sum(payload => (long?)payload?.Length) ?? 0;
 
     /// <summary>Marks payloads as part of one message. If they are too large together, each is transferred separately.</summary>
-    /// <param name="isDirect">Whether the receiver supports <see cref="Direct"/>.</param>
-    public static void Join(IEnumerable<Payload?> payloads, bool isDirect = false)
+    public static void Join(IEnumerable<Payload?> payloads)
     {
         Payload[] all = [.. payloads.OfType<Payload>()];
         var load = LengthOf(all);
         foreach (var payload in all)
-            (payload._load, payload._isDirect) = (load, isDirect);
+            payload._load = load;
     }
 
     /// <exception cref="InvalidOperationException">The content is on another silo and has not been fetched.</exception>
@@ -63,12 +59,12 @@ internal sealed class Payload
     /// <summary>The content as it is sent to external clients, hashed once for all streams.</summary>
     public BlobSource Blob => LazyInitializer.EnsureInitialized(ref _blob, () => new(() => new(Buffer.Memory))).Value;
 
-    /// <summary>The serialized content. Empty if it is sent as a chunked transfer or in <see cref="Direct"/>.</summary>
+    /// <summary>The content, or null if it is sent as a chunked transfer.</summary>
     [Id(0)]
-    public byte[] Bytes
+    public WireBuffer? Direct
     {
-        get => _transfer is null && !_isDirect ? Buffer.Bytes.ToArray() : [];
-        set => _buffer = WireBuffer.Of(value);
+        get => _transfer is null ? Buffer : null;
+        set => _buffer = value;
     }
 
     /// <summary>The location of the content, or null if it is in the message.</summary>
@@ -77,14 +73,6 @@ internal sealed class Payload
     {
         get => _transfer;
         set => (_transfer, _buffer) = (value, value is null ? _buffer : null);
-    }
-
-    /// <summary>The content if it is in the message and was not copied into <see cref="Bytes"/>; otherwise null.</summary>
-    [Id(2)]
-    public WireBuffer? Direct
-    {
-        get => _transfer is null && _isDirect ? Buffer : null;
-        set => _buffer = value ?? _buffer;
     }
 
     /// <summary>Offers the content as a chunked transfer if it does not fit in a message.</summary>

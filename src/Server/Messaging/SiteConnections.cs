@@ -17,7 +17,7 @@ internal static class SiteConnections
         }
         catch (Exception)
         {
-            // Its silo is gone, or runs a version without this call.
+            // Its silo is gone.
             return false;
         }
     }

@@ -55,7 +55,7 @@ public sealed class TransferTests : IAsyncLifetime
 
         var (small, large) = (Sent(new(WireBuffer.Of(content))), Sent(new(WireBuffer.Of([.. content, 0]))));
 
-        Assert.Equal(content, small.Bytes);
+        Assert.Equal(content, small.Buffer.Bytes.ToArray());
         Assert.Null(small.Transfer);
         Assert.Equal((false, Piece + 1), (large.IsHere, large.Length));
         Assert.Throws<InvalidOperationException>(() => large.Buffer);
