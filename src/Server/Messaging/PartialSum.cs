@@ -14,12 +14,6 @@ internal sealed class PartialSum
     private object? _sum;
 
     [NonSerialized]
-    private byte[]? _bytes;
-
-    [NonSerialized]
-    private Payload? _large;
-
-    [NonSerialized]
     private string? _path;
 
     /// <summary>Wraps a sum, which must not be changed afterwards.</summary>
@@ -27,21 +21,13 @@ internal sealed class PartialSum
 
     public bool IsInFile => _path is not null;
 
-    /// <summary>The serialized sum. Empty if the sum is in <see cref="Large"/>.</summary>
+    /// <summary>The encoded sum if it fits in a message; otherwise null.</summary>
     [Id(0)]
-    public byte[] Bytes
-    {
-        get => _bytes ?? [];
-        set => _bytes = value;
-    }
+    public byte[]? Bytes { get; set; }
 
     /// <summary>The encoded sum if it is too large for a message; otherwise null.</summary>
     [Id(1)]
-    public Payload? Large
-    {
-        get => _large;
-        set => _large = value;
-    }
+    public Payload? Large { get; set; }
 
     /// <summary>Transfers ownership of the sum to the caller, which may change it. Call it only once.</summary>
     /// <param name="codec">Decodes the sum if it arrived as bytes.</param>
@@ -51,9 +37,9 @@ internal sealed class PartialSum
             return sum;
 
         // Whoever fetches a large one may share its memory with others.
-        if (_large is not null)
-            return codec.Decode(_large.Buffer);
-        var encoded = _path is null ? WireBuffer.Of(_bytes!) : Stored(_path);
+        if (Large is not null)
+            return codec.Decode(Large.Buffer);
+        var encoded = _path is null ? WireBuffer.Of(Bytes!) : Stored(_path);
         sum = codec.Decode(encoded);
         encoded.Recycle();
         return sum;
@@ -74,16 +60,16 @@ internal sealed class PartialSum
     {
         // Read first: whoever lets it go has left it encoded before.
         var sum = Volatile.Read(ref _sum);
-        if (_bytes is not null || _large is not null)
+        if (Bytes is not null || Large is not null)
             return;
         var encoded = _path is null ? _codec!.Encode(sum!) : Stored(_path);
         if (transfers.IsTooMuch(encoded.Length))
         {
-            (_large, _sum) = (new(encoded), null);
+            (Large, _sum) = (new(encoded), null);
             return;
         }
 
-        _bytes = encoded.Bytes.ToArray();
+        Bytes = encoded.Bytes.ToArray();
         encoded.Recycle();
     }
 
