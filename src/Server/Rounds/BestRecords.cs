@@ -36,9 +36,6 @@ internal sealed class BestRecords(LoadedExperiment experiment, ExperimentStore s
     /// <exception cref="StorageException">Its record is missing or damaged.</exception>
     public BestModel? SelectModel(RoundRecord? last, IModels models) => rounds.SelectModel(last, models, Read);
 
-    /// <summary>Deletes the records, once the run is complete.</summary>
-    public void Delete() => store.DeleteOutputs(experiment.Id, Owner);
-
     private RecordKey Locate(int round) => new(experiment.Id, Table.Output, Owner, round);
 
     private float[] Read(RoundRecord record)

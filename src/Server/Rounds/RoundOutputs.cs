@@ -62,13 +62,6 @@ internal sealed class RoundOutputs(RunSetup setup, ExperimentStore store, string
             Read(State, record).Recycle();
     }
 
-    /// <summary>Deletes the records, once the run is complete.</summary>
-    public void Delete()
-    {
-        store.DeleteOutputs(id, Trajectory);
-        store.DeleteOutputs(id, State);
-    }
-
     private static void CheckSize(RunSetup setup, long trajectory, long state)
     {
         var bytes = (double)(trajectory + state) * setup.Experiment.Rounds;

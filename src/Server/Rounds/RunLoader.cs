@@ -54,7 +54,6 @@ internal sealed class RunLoader(AggregatorContext context, RetryLimit retries)
             return;
         await CloseCommits();
         await context.Experiment.Published(result.FinalHash, result.Remark ?? "");
-        await Task.Run(() => RunPublisher.DeleteInterimRecords(_store, run));
     }
 
     /// <inheritdoc cref="Recovery.ReportDamage"/>

@@ -23,15 +23,6 @@ internal static class RunPublisher
         return result with { Remark = string.Join(' ', [result.Remark, .. RunFinding.ListTexts(SiteSummary.ListFindings(run))]).Trim() };
     });
 
-    /// <summary>Deletes the records that the run's files have replaced, once its status is complete.</summary>
-    public static void DeleteInterimRecords(ExperimentStore store, CommittedRun run)
-    {
-        store.DeleteDetails(run.Experiment.Id);
-        store.Records.DeleteAll(run.Experiment.Id, Table.Broadcast);
-        run.Outputs.Delete();
-        run.Best?.Delete();
-    }
-
     /// <summary>Writes the rounds and the current model of an experiment that has stopped early. Its manifest has no final hash.</summary>
     public static void WriteIncomplete(ExperimentStore store, RunFolder folder, CommittedRun run, ExperimentStatus status)
     {

@@ -175,7 +175,8 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
             (id, file.Name, Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(Path.Combine(local.Folder, file.Name))))),
             (id, file.Name, file.Sha256)));
         Assert.Equal(local.Rounds.Select(Row), local.Rounds.Select(record => Row(silo.Store.Commit(id, record.Round)!.Record)));
-        await Wait.Until(() => silo.Of<IRecordStore>().Rounds(id, Table.Output).Count == 0, "the per-round records are deleted");
+        CompletedRecords.Clean(silo.Store.Records, id, status);
+        Assert.Empty(silo.Store.Records.Rounds(id, Table.Output));
 
         static string Row(RoundRecord record) =>
             $"{record.StateHash} {record.TrainLoss} {record.TestAccuracy} {record.SimulatedSeconds} {record.BytesUp} {record.BytesDown} "

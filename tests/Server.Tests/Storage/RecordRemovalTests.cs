@@ -25,7 +25,7 @@ public sealed class RecordRemovalTests
         Assert.Throws<OperationCanceledException>(() => CompletedRecords.ThrowIfCleaned(records, "a"));
         Assert.True(CompletedRecords.Clean(records, "a", _complete));
 
-        Assert.Empty(records.Tables("a").Intersect([Table.Input, Table.Server, Table.Client, Table.Output, Table.Progress]));
+        Assert.Empty(records.Tables("a").Intersect([Table.Input, Table.Server, Table.Client, Table.Output, Table.Progress, Table.Details, Table.Broadcast]));
         Assert.All([Table.Submission, Table.Status, Table.Commit, Table.Run, Table.RunFile], table => Assert.NotNull(records.Read(new("a", table))));
         Assert.Equal(_complete, CompletedRecords.ReadFinalStatus(records, "a"));
         Assert.Equal(_tables, records.Tables("a-2"));
