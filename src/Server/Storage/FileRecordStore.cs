@@ -38,17 +38,10 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
         }
     }
 
-    // Write the other row first: without the row that it belongs to, it is ignored and overwritten later.
-    public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content)
-    {
-        if (File.Exists(PathOf(key)))
-            return false;
-        Write(with, content);
-        return Add(key, value);
-    }
-
     public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
     {
+        if (values is [var only])
+            return AddOne(first, only, with, content);
         using var writing = gate?.Enter();
         if (FindLastCommit(first.Experiment) >= first.Round)
             return false;
@@ -212,6 +205,15 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
     private string PathOf(RecordKey key) => key.Table == Table.Active
         ? Path.Combine(directory, Active, ExperimentId.Require(key.Experiment) + Ending)
         : Path.Combine(TableFolder(key.Experiment, key.Table), $"{key.Owner}", $"{key.Round:D9}{Ending}");
+
+    // Write the other row first: without the row that it belongs to, it is ignored and overwritten later.
+    private bool AddOne(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content)
+    {
+        if (File.Exists(PathOf(key)))
+            return false;
+        Write(with, content);
+        return Add(key, value);
+    }
 
     private void WriteFile(RecordKey key, ReadOnlySpan<byte> value)
     {

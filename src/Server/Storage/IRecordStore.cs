@@ -12,10 +12,6 @@ internal interface IRecordStore
     /// <returns>False if it exists already; then it is not changed.</returns>
     bool Add(RecordKey key, ReadOnlySpan<byte> value);
 
-    /// <summary>Writes a row that does not exist yet and, in the same transaction, adds or replaces another.</summary>
-    /// <returns>False if the first row exists already; then neither is changed.</returns>
-    bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content);
-
     /// <summary>Writes commits that do not exist yet and, in the same transaction, adds or replaces another.</summary>
     /// <param name="first">The first row. The others are those of the rounds after it.</param>
     /// <returns>False if one of them already exists. Nothing is changed then.</returns>

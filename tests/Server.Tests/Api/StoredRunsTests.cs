@@ -102,7 +102,7 @@ public sealed class StoredRunsTests(ServerFixture server) : IClassFixture<Server
         store.SetStatus("failed", new(ExperimentPhase.Failed, "It failed.", null));
         store.Add("failed", new(Digits.Of("fedavg"), "failed", 4, DateTimeOffset.UnixEpoch, []));
         Assert.Contains("no committed round", await (await _http.GetAsync(FileUrl("failed", "metrics.csv"))).Content.ReadAsStringAsync());
-        store.Add("failed", 1, new(new() { Round = 1, TrainLoss = 0.25 }, [], [], [], [], false), null);
+        store.Add("failed", [new(new() { Round = 1, TrainLoss = 0.25 }, [], [], [], [], false)], null);
 
         Assert.Contains("\n1,0.25,", await _http.GetStringAsync(FileUrl("failed", "metrics.csv")));
         Assert.Contains("model cannot be loaded: The Server record", await _http.GetStringAsync(FileUrl("failed", "incomplete.txt")));

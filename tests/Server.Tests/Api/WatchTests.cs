@@ -16,7 +16,7 @@ public sealed class WatchTests : IDisposable
         var store = new ExperimentStore(new AwayOnce(new FileRecordStore(_folder.Path), round: 2));
         store.Add("e", new("", "e", 3, DateTimeOffset.UnixEpoch, []));
         for (var round = 1; round <= 3; round++)
-            store.Add("e", round, new(new() { Round = round }, [], [], [], [], false), null);
+            store.Add("e", [new(new() { Round = round }, [], [], [], [], false)], null);
         store.SetStatus("e", new(ExperimentPhase.Complete, "", "hash"));
         var control = new ExperimentControl(
             store, new(new FileRecordStore(_folder.Path)), null!, TimeProvider.System, new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance),

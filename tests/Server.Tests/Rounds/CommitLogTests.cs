@@ -14,8 +14,8 @@ public sealed class CommitLogTests
         var store = new ExperimentStore(new MemoryRecords());
         var log = new CommitLog(store, Id, hasExternalClients: false);
         Commit[] commits = [.. Enumerable.Range(1, 3).Select(CreateCommit)];
-        store.Add(Id, 1, commits[0], server: null);
-        store.Add(Id, 2, commits[1], server: null);
+        store.Add(Id, [commits[0]], server: null);
+        store.Add(Id, [commits[1]], server: null);
         store.SetProgress(Id, commits[2]);
 
         Array.ForEach(commits, log.Add);

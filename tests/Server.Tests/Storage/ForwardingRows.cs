@@ -18,12 +18,6 @@ internal abstract class ForwardingRows(IRecordStore rows) : IRecordStore
         return rows.Add(key, value);
     }
 
-    public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content)
-    {
-        BeforeAdd(key);
-        return rows.Add(key, value, with, content);
-    }
-
     public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
     {
         BeforeAdd(first with { Round = first.Round + values.Length - 1 });

@@ -29,9 +29,6 @@ internal class MemoryRecords : IRecordStore
 
     public bool Add(RecordKey key, ReadOnlySpan<byte> value) => Store([Encode(key, value)], mustBeNew: 1);
 
-    public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content) =>
-        Add(key, [value.ToArray()], with, content);
-
     public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
     {
         var commits = values.Select((value, index) => Encode(first with { Round = first.Round + index }, value));

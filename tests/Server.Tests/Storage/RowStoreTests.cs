@@ -46,9 +46,9 @@ public sealed class RowStoreTests
         using var store = new StoreUnderTest(kind);
         var (next, with) = (_key with { Round = 4 }, _key with { Table = Table.Server });
 
-        bool[] added = [store.Rows.Add(_key, [1], with, [2]), store.Rows.Add(_key, [3], with, [4])];
+        bool[] added = [store.Rows.Add(_key, [[1]], with, [2]), store.Rows.Add(_key, [[3]], with, [4])];
         var kept = store.Rows.Read(with)!.Bytes.ToArray();
-        var replaces = store.Rows.Add(next, [5], with, [6]);
+        var replaces = store.Rows.Add(next, [[5]], with, [6]);
 
         Assert.Equal([true, false], added);
         Assert.Equal([1], store.Rows.Read(_key)!.Bytes.ToArray());

@@ -70,7 +70,7 @@ public sealed class StoredCommitTests : IDisposable
     {
         var store = new ExperimentStore(new FileRecordStore(_folder.Path));
         var record = new RoundRecord { Round = 1, TrainLoss = 1.0 / 3, TestLoss = double.PositiveInfinity, BytesUp = long.MaxValue };
-        store.Add("e", 1, new(record with { Extra = new Dictionary<string, double> { ["epsilon"] = 0.1 } }, [], [], [], [], false), null);
+        store.Add("e", [new(record with { Extra = new Dictionary<string, double> { ["epsilon"] = 0.1 } }, [], [], [], [], false)], null);
 
         var read = store.Commit("e", 1)!.Record;
 

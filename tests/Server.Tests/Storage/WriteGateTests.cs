@@ -56,7 +56,7 @@ public sealed class WriteGateTests : IDisposable
         await gate.Close();
 
         Assert.Throws<OperationCanceledException>(() => records.Add(next, [1]));
-        Assert.Throws<OperationCanceledException>(() => records.Add(next, [1], state, [2]));
+        Assert.Throws<OperationCanceledException>(() => records.Add(next, [[1]], state, [2]));
         Assert.Throws<OperationCanceledException>(() => records.Add(next, [[1], [2]], state, [3]));
         Assert.Throws<OperationCanceledException>(() => records.Write(stored, [1]));
         Assert.Throws<OperationCanceledException>(() => records.Delete(stored));

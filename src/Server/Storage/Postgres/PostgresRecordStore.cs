@@ -26,27 +26,6 @@ internal sealed class PostgresRecordStore(
         return command.ExecuteNonQuery() == 1;
     }
 
-    public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content)
-    {
-        using var turn = _pool.TakeTurn();
-        if (_large.IsTooMuch((long)value.Length + content.Length))
-        {
-            var added = Content(value);
-            return _large.Write(with, content, connection =>
-            {
-                using var add = Command(connection, Insert + "NOTHING", key);
-                add.Parameters.Add(Parameter(added));
-                return add.ExecuteNonQuery() == 1;
-            });
-        }
-
-        using var command = Command(
-            $"WITH added AS ({Insert}NOTHING RETURNING 1) {Into}SELECT $6, $7, $8, $9, $10 || $11 FROM added{OnConflict}{Replace}", key);
-        command.Parameters.Add(Parameter(Content(value)));
-        AddKey(command, with);
-        return ExecuteWithValue(command, content) == 1;
-    }
-
     public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
     {
         using var turn = _pool.TakeTurn();
