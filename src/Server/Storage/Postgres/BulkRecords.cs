@@ -13,20 +13,23 @@ internal static class BulkRecords
     {
         using var command = source.CreateCommand("SELECT DISTINCT kind FROM starling_row WHERE experiment = $1 ORDER BY kind");
         command.Parameters.Add(new() { Value = ExperimentId.Require(experiment) });
+        return [.. ReadColumn<short>(command).Select(kind => (Table)kind)];
+    }
+
+    /// <summary>Runs a query, and returns its first column.</summary>
+    public static IEnumerable<T> ReadColumn<T>(NpgsqlCommand command)
+    {
         using var reader = command.ExecuteReader();
-        var tables = new List<Table>();
         while (reader.Read())
-            tables.Add((Table)reader.GetInt16(0));
-        return tables;
+            yield return reader.GetFieldValue<T>(0);
     }
 
     public static IEnumerable<byte[]> ReadPrefixes(NpgsqlDataSource source, string experiment, Table table, int length)
     {
         using var command = CreateCommand(source, $"SELECT substring(content, 1, $3) FROM starling_row {Where}", experiment, table);
         command.Parameters.Add(new() { Value = length });
-        using var reader = command.ExecuteReader();
-        while (reader.Read())
-            yield return reader.GetFieldValue<byte[]>(0);
+        foreach (var prefix in ReadColumn<byte[]>(command))
+            yield return prefix;
     }
 
     public static void DeleteAll(NpgsqlDataSource source, string experiment, Table table)

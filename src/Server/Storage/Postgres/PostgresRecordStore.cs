@@ -128,11 +128,7 @@ internal sealed class PostgresRecordStore(
         using var command = Command(
             "SELECT round FROM starling_row WHERE experiment = $1 AND kind = $2 AND owner = $3 AND round >= $4 ORDER BY round",
             new(experiment, table, owner));
-        using var reader = command.ExecuteReader();
-        var rounds = new List<int>();
-        while (reader.Read())
-            rounds.Add(reader.GetInt32(0));
-        return rounds;
+        return [.. BulkRecords.ReadColumn<int>(command)];
     }
 
     public int FindLastCommit(string experiment)
@@ -175,11 +171,7 @@ internal sealed class PostgresRecordStore(
         using var turn = _pool.TakeTurn();
         using var command = source.CreateCommand("SELECT experiment FROM starling_row WHERE kind = $1 ORDER BY experiment COLLATE \"C\"");
         command.Parameters.Add(new() { Value = (short)table });
-        using var reader = command.ExecuteReader();
-        var experiments = new List<string>();
-        while (reader.Read())
-            experiments.Add(reader.GetString(0));
-        return experiments;
+        return [.. BulkRecords.ReadColumn<string>(command)];
     }
 
     /// <summary>The whole content of a row.</summary>
