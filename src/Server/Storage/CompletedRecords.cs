@@ -33,15 +33,8 @@ internal static class CompletedRecords
 
     /// <summary>Returns the final status of an experiment whose states have been removed, and null for any other.</summary>
     /// <exception cref="StorageException">The record is damaged.</exception>
-    public static ExperimentStatus? ReadFinalStatus(IRecordStore records, string id)
-    {
-        var key = new RecordKey(id, Table.Completion);
-        if (records.Read(key) is not { } record)
-            return null;
-        if (DocumentVersion.IsNewer(record.Bytes))
-            throw new NewerVersionException(key);
-        return JsonSerializer.Deserialize<ExperimentStatus>(record.Bytes);
-    }
+    public static ExperimentStatus? ReadFinalStatus(IRecordStore records, string id) =>
+        records.ReadDocument<ExperimentStatus>(new(id, Table.Completion));
 
     /// <summary>Stops a silo that has missed the end of an experiment from taking its removed states for damaged ones.</summary>
     /// <exception cref="OperationCanceledException">The states have been removed.</exception>

@@ -32,7 +32,8 @@ internal sealed record SiloReport(
 
     /// <summary>Reads the reports of an experiment. No result depends on them, so one that cannot be read is left out.</summary>
     public static SiloReport[] ReadAll(IRecordStore records, string id) =>
-        [.. records.Rounds(id, Table.OtherKernels, Owner).Select(number => Read(records, CreateKey(id, number))).OfType<SiloReport>()];
+        [.. records.Rounds(id, Table.OtherKernels, Owner)
+            .Select(number => records.TryReadDocument<SiloReport>(CreateKey(id, number))).OfType<SiloReport>()];
 
     /// <summary>Stores the report in a new record, and returns its key.</summary>
     public RecordKey Add(IRecordStore records, string id)
@@ -50,17 +51,4 @@ internal sealed record SiloReport(
     public void Replace(IRecordStore records, RecordKey key) => records.Write(key, JsonSerializer.SerializeToUtf8Bytes(this));
 
     private static RecordKey CreateKey(string id, int number) => new(id, Table.OtherKernels, Owner, number);
-
-    private static SiloReport? Read(IRecordStore records, RecordKey key)
-    {
-        try
-        {
-            var record = records.Read(key);
-            return record is null || DocumentVersion.IsNewer(record.Bytes) ? null : JsonSerializer.Deserialize<SiloReport>(record.Bytes);
-        }
-        catch (Exception e) when (e is StorageException or NewerVersionException or JsonException)
-        {
-            return null;
-        }
-    }
 }

@@ -65,11 +65,8 @@ internal sealed class SiteRecords(IRecordStore records, string id)
     {
         var key = new RecordKey(id, Table.Site, Statistics);
         var hasTrained = records.Rounds(id, Table.Commit).Count > 0;
-        if (records.Read(key) is not { } record)
-            return hasTrained ? throw new StorageException(key, "the statistics of the sites are missing") : null;
-        if (DocumentVersion.IsNewer(record.Bytes))
-            throw new NewerVersionException(key);
-        return JsonSerializer.Deserialize<MergedStatistics>(record.Bytes);
+        return records.ReadDocument<MergedStatistics>(key)
+            ?? (hasTrained ? throw new StorageException(key, "the statistics of the sites are missing") : null);
     }
 
     /// <summary>Returns the notes on the merged statistics, if the experiment has any.</summary>
@@ -78,20 +75,8 @@ internal sealed class SiteRecords(IRecordStore records, string id)
     /// <summary>Returns the findings on single sites' statistics. Other sites must not receive them.</summary>
     public RunFinding[] ListStatisticsFindings() => Read<MergedStatistics>(Statistics, 0)?.Findings ?? [];
 
-    // No result depends on these records, so one that cannot be read counts as missing.
     private T? Read<T>(int owner, int client)
-        where T : class
-    {
-        try
-        {
-            var record = records.Read(new(id, Table.Site, owner, client));
-            return record is null || DocumentVersion.IsNewer(record.Bytes) ? null : JsonSerializer.Deserialize<T>(record.Bytes);
-        }
-        catch (Exception e) when (e is StorageException or NewerVersionException or JsonException)
-        {
-            return null;
-        }
-    }
+        where T : class => records.TryReadDocument<T>(new(id, Table.Site, owner, client));
 }
 
 /// <summary>An external client that has joined an experiment.</summary>
