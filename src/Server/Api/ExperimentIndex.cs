@@ -37,7 +37,7 @@ internal sealed class ExperimentIndex(ExperimentStore store)
     public ExperimentInfo? Find(string id)
     {
         _final.TryRemove(id, out _);
-        if (SubmissionOf(id) is not { } submission)
+        if (store.SubmissionOrPlaceholder(id) is not { } submission)
             return null;
         var status = store.Status(id);
         if (submission is { ExternalClients: > 0 } and ({ Program: not null } or { Assemblies: not null })
@@ -89,20 +89,7 @@ internal sealed class ExperimentIndex(ExperimentStore store)
         };
     }
 
-    // List damaged experiments, too, and those of newer versions.
-    private Submission? SubmissionOf(string id)
-    {
-        try
-        {
-            return store.Submission(id);
-        }
-        catch (Exception e) when (e is StorageException or NewerVersionException)
-        {
-            return new("", id, 0, DateTimeOffset.UnixEpoch, []);
-        }
-    }
-
-    private DateTimeOffset ReadSubmissionTime(string id) => SubmissionOf(id)?.SubmittedAt ?? DateTimeOffset.UnixEpoch;
+    private DateTimeOffset ReadSubmissionTime(string id) => store.SubmissionOrPlaceholder(id)?.SubmittedAt ?? DateTimeOffset.UnixEpoch;
 }
 
 /// <summary>An experiment as shown to users.</summary>

@@ -38,16 +38,9 @@ internal sealed class MissingSites(ExperimentStore store, IGrainFactory grains)
 
     private async Task<HashSet<int>> FindConnected(string id, SortedSet<int> clients)
     {
-        try
-        {
-            int[] joined = clients.Count == 0 ? [] : [.. new SiteRecords(store.Records, id).ListJoined().Where(clients.Contains)];
-            if (joined.Length == 0 || store.Submission(id) is not { } submission)
-                return [];
-            return await grains.FindConnected(id, joined, Runs.Keys.Configuration.IsDecentralised(submission.Resolved));
-        }
-        catch (Exception e) when (e is StorageException or NewerVersionException)
-        {
+        int[] joined = clients.Count == 0 ? [] : [.. new SiteRecords(store.Records, id).ListJoined().Where(clients.Contains)];
+        if (joined.Length == 0 || store.SubmissionOrPlaceholder(id) is not { ExternalClients: > 0 } submission)
             return [];
-        }
+        return await grains.FindConnected(id, joined, Runs.Keys.Configuration.IsDecentralised(submission.Resolved));
     }
 }

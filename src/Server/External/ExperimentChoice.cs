@@ -25,7 +25,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         List<string> paused = [];
         foreach (var id in silo.Store.Active().Where(id => silo.Store.Status(id).IsActive))
         {
-            if (TryReadSubmission(id) is not { } submission || submission.ExternalClients == 0 || !IsInvited(submission))
+            if (silo.Store.SubmissionOrPlaceholder(id) is not { ExternalClients: > 0 } submission || !IsInvited(submission))
                 continue;
             if (CanRun(id, submission))
                 runnable.Add(id);
@@ -48,7 +48,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
     {
         var waiting =
             from id in silo.Store.Active().Except(hello.Skipped)
-            let submission = TryReadSubmission(id)
+            let submission = silo.Store.SubmissionOrPlaceholder(id)
             where submission is not null && IsExternal(submission, hello.Client) && IsInvited(submission)
             where silo.Store.Status(id).IsActive && CanRun(id, submission)
             orderby submission.SubmittedAt
@@ -62,16 +62,4 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
 
     private static bool IsExternal(Submission submission, uint client) => submission.ExternalClients is > 0 and var count
         && (submission.Clients == 0 || (client >= submission.Clients - count && client < submission.Clients));
-
-    private Submission? TryReadSubmission(string id)
-    {
-        try
-        {
-            return silo.Store.Submission(id);
-        }
-        catch (Exception e) when (e is StorageException or NewerVersionException)
-        {
-            return null;
-        }
-    }
 }
