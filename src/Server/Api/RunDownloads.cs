@@ -5,8 +5,8 @@ namespace Starling.Server.Api;
 /// cannot be stale after a resume.
 /// </summary>
 internal sealed class RunDownloads(
-    ExperimentControl control, SiloResources silo, ExperimentsInUse inUse, ServerOptions options, IGrainFactory grains,
-    ILogger<RunDownloads> log) : IDisposable
+    ExperimentControl control, SiloResources silo, ExperimentsInUse inUse, IGrainFactory grains, ILogger<RunDownloads> log)
+    : IDisposable
 {
     /// <summary>The first file of an incomplete run.</summary>
     public const string FirstFile = "experiment.yaml";
@@ -15,16 +15,6 @@ internal sealed class RunDownloads(
 
     // Building loads the data and the model, of one experiment at a time to bound memory.
     private readonly SemaphoreSlim _building = new(1);
-    private readonly string _prefix = Path.GetFullPath(DataFolder.LocateScratch(options.Data, "incoming/fetch-"));
-    private int _number;
-
-    /// <summary>Deletes the temporary folders that a crash has left. Call it before the first request.</summary>
-    public void DeleteLeftovers()
-    {
-        var folders = Folders.ListFolders(Path.GetDirectoryName(_prefix)!);
-        foreach (var folder in folders.Where(folder => folder.StartsWith(_prefix, StringComparison.Ordinal)))
-            Folders.DeleteTree(folder);
-    }
 
     /// <summary>Returns whether an experiment was cancelled, has failed or has diverged.</summary>
     /// <exception cref="ApiProblem">There is no such experiment.</exception>
@@ -45,7 +35,7 @@ internal sealed class RunDownloads(
     /// <exception cref="ApiProblem">The experiment has no committed round, or was resumed or deleted meanwhile.</exception>
     public async Task<RunDownload> OpenIncomplete(string id, CancellationToken cancellation)
     {
-        var folder = $"{_prefix}{Interlocked.Increment(ref _number)}";
+        var folder = silo.RunFolders.ChoosePath();
         await _building.WaitAsync(cancellation);
         try
         {

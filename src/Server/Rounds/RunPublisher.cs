@@ -101,7 +101,7 @@ internal static class RunPublisher
     private static T InFolder<T>(SiloResources silo, Func<RunFolder, T> work)
     {
         using var writing = silo.WriteGate.Enter();
-        var folder = silo.RunFolders.CreateFolder();
+        var folder = Directory.CreateDirectory(silo.RunFolders.ChoosePath());
         try
         {
             return AtomicFile.SkipFlushesIn(folder.FullName, () => work(new(folder.FullName)));

@@ -15,6 +15,6 @@ internal sealed class RunFolders
         Folders.DeleteTree(parent);
     }
 
-    /// <summary>Creates an empty folder, which the caller deletes.</summary>
-    public DirectoryInfo CreateFolder() => Directory.CreateDirectory(Path.Combine(_parent, Path.GetRandomFileName()));
+    /// <summary>Returns the path of a new folder, which the caller creates and deletes.</summary>
+    public string ChoosePath() => Path.Combine(_parent, Path.GetRandomFileName());
 }

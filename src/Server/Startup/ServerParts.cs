@@ -29,7 +29,6 @@ internal static class ServerParts
         builder.AddTelemetry();
         AddServices(builder.Services, options, tokens);
         var app = builder.Build();
-        app.Services.GetRequiredService<RunDownloads>().DeleteLeftovers();
         Map(app, options);
         return app;
     }

@@ -25,13 +25,13 @@ public sealed class DiskCleanerTests : IDisposable
             Assert.Contains(Table.Client, silo.Store.Records.Tables(id));
         }
 
-        Directory.CreateDirectory(_folder[".starling/incoming/fetch-1"]);
+        Directory.CreateDirectory(_folder[".starling/publishing/left"]);
         Directory.CreateDirectory(_folder[".starling/inputs/deleted"]);
         await using var server = await RunningServer.Start(_folder.Path);
 
         await Wait.Until(() => !Directory.Exists(_folder[$"experiments/{id}/client"]), "the client states are removed");
         await Wait.Until(() => Directory.GetDirectories(_folder[".starling/inputs"]).Length == 0, "the copies of inputs are removed");
-        Assert.Empty(Directory.GetDirectories(_folder[".starling/incoming"]));
+        Assert.False(Directory.Exists(_folder[".starling/publishing/left"]));
     }
 
     [Fact]
