@@ -94,7 +94,7 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
     {
         // A crash leaves unpacked code behind.
         if (_unpacked == 0)
-            DeleteFolder(folder);
+            Folders.TryDeleteTree(folder);
         var home = Path.Combine(folder, $"{++_unpacked}");
         code.WriteTo(home);
         return new(key, served.CodeLoader!(Path.Combine(home, code.Name), code), home);
@@ -152,19 +152,7 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
         }
 
         entry.Workers.Dispose();
-        DeleteFolder(entry.Folder);
-    }
-
-    private static void DeleteFolder(string path)
-    {
-        try
-        {
-            Directory.Delete(path, recursive: true);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // It is missing, or a worker still has a file open. The silo tries again after a restart.
-        }
+        Folders.TryDeleteTree(entry.Folder);
     }
 
     private sealed record Entry(string Key, IPlugInWorkers Workers, string? Folder)

@@ -38,32 +38,21 @@ internal sealed class ReplyFiles(string folder)
     /// <summary>Deletes a client's replies to earlier rounds.</summary>
     public void Prune(string experiment, int client, int round)
     {
-        foreach (var path in Files(experiment, $"{client}-*{Ending}"))
+        foreach (var path in Folders.ListFiles(HomeOf(experiment), $"{client}-*{Ending}"))
         {
             if (int.Parse(Path.GetFileName(path).Split('-')[1]) < round)
                 File.Delete(path);
         }
     }
 
-    public void Forget(string experiment)
-    {
-        var home = HomeOf(experiment);
-        try
-        {
-            if (Directory.Exists(home))
-                Directory.Delete(home, recursive: true);
-        }
-        catch (IOException)
-        {
-            // The experiment's grain and the supervisor may delete it at the same time. Leftover files only take space.
-        }
-    }
+    // The experiment's grain and the supervisor may delete it at the same time.
+    public void Forget(string experiment) => Folders.TryDeleteTree(HomeOf(experiment));
 
     /// <summary>Path for a new file with a partial sum; files of the same name of earlier rounds are deleted.</summary>
     /// <param name="name">Name of the sum, unique in its round; letters and digits.</param>
     public string NewSum(RoundAddress at, string name)
     {
-        foreach (var old in Files(at.Experiment, $"{name}-*.sum"))
+        foreach (var old in Folders.ListFiles(HomeOf(at.Experiment), $"{name}-*.sum"))
             File.Delete(old);
         var home = HomeOf(at.Experiment);
         Directory.CreateDirectory(home);
@@ -83,12 +72,6 @@ internal sealed class ReplyFiles(string folder)
         new($"The reply of client {key.Client} in round {key.Round} is no longer on this server.");
 
     private string HomeOf(string experiment) => Path.Combine(folder, ExperimentId.Require(experiment));
-
-    private IEnumerable<string> Files(string experiment, string pattern)
-    {
-        var home = HomeOf(experiment);
-        return Directory.Exists(home) ? Directory.EnumerateFiles(home, pattern) : [];
-    }
 
     private string PathOf(ReplyKey key) =>
         Path.Combine(HomeOf(key.Experiment), $"{key.Client}-{key.Round}-{key.Work}-{key.Phase}{Ending}");

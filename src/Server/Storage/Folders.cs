@@ -27,6 +27,19 @@ internal static class Folders
         }
     }
 
+    /// <summary>Like <see cref="DeleteTree"/>, for files that only take space if they are left.</summary>
+    public static void TryDeleteTree(string path)
+    {
+        try
+        {
+            DeleteTree(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A worker may still have a file open.
+        }
+    }
+
     public static void DeleteIfEmpty(string path)
     {
         try
