@@ -9,4 +9,18 @@ internal static class TaskWaiting
             .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         return task.IsCompleted;
     }
+
+    /// <summary>Waits for a semaphore, and holds it until the work has ended.</summary>
+    public static async Task<T> RunAlone<T>(this SemaphoreSlim gate, Func<Task<T>> work, CancellationToken cancellation = default)
+    {
+        await gate.WaitAsync(cancellation);
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            gate.Release();
+        }
+    }
 }

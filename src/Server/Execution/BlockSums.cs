@@ -11,15 +11,7 @@ internal sealed class BlockSums(LoadedExperiment experiment, SiloResources silo,
     {
         if (Array.TrueForAll(block.Results, result => result.Stored is null))
             return await Task.Run(() => Sum(block));
-        await silo.Uploads.WaitAsync();
-        try
-        {
-            return await Task.Run(() => Sum(block));
-        }
-        finally
-        {
-            silo.Uploads.Release();
-        }
+        return await silo.Uploads.RunAlone(() => Task.Run(() => Sum(block)));
     }
 
     /// <summary>Merges the sums of a round's blocks. Returns null if no block has one.</summary>

@@ -33,18 +33,8 @@ internal static class ReplyCheck
 
     /// <summary>Checks hash, form, finiteness and norm.</summary>
     /// <returns>The problem, or null if the reply is valid.</returns>
-    public static async Task<ApiProblem?> Check(SiloResources silo, Slot slot, RemoteRequest order, int samples, ReplySink file)
-    {
-        await silo.Uploads.WaitAsync();
-        try
-        {
-            return await Task.Run(() => Inspect(slot, order, samples, file));
-        }
-        finally
-        {
-            silo.Uploads.Release();
-        }
-    }
+    public static Task<ApiProblem?> Check(SiloResources silo, Slot slot, RemoteRequest order, int samples, ReplySink file) =>
+        silo.Uploads.RunAlone(() => Task.Run(() => Inspect(slot, order, samples, file)));
 
     private static ApiProblem? Inspect(Slot slot, RemoteRequest order, int samples, ReplySink file)
     {
