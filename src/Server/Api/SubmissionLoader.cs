@@ -59,11 +59,10 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
     {
         var gate = isPython ? _loadingPython : _loading;
         await gate.WaitAsync(cancellation);
-        Task working = Task.Run(work, cancellation);
-        await working.WaitAsync(isPython ? _pythonTurn : _turn, silo.Time, CancellationToken.None)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var working = Task.Run(work, cancellation);
+        await working.EndsWithin(isPython ? _pythonTurn : _turn, silo.Time);
         gate.Release();
-        return await (Task<T>)working;
+        return await working;
     }
 
     // Runs none of the user's code. Returns null if the experiment needs no Python.

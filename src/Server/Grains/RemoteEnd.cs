@@ -56,12 +56,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
         var pending = _pending = new(order, time.GetTimestamp(), time.GetUtcNow());
         await Deliver(pending);
         while (!pending.Answer.Task.IsCompleted && Left(pending) is var left && left > TimeSpan.Zero)
-        {
-            using var waiting = new CancellationTokenSource();
-            await Task.WhenAny(pending.Answer.Task, Task.Delay(left, time, waiting.Token));
-            await waiting.CancelAsync();
-        }
-
+            await pending.Answer.Task.EndsWithin(left, time);
         if (pending.Answer.TrySetResult(RemoteReply.Failed(order, Lateness(order))))
             await Exclude(pending);
         if (_pending == pending)
@@ -76,10 +71,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
         if (_polled?.Order.IsSame(order) != true)
             _polled = (order, Do(order));
         var reply = _polled!.Value.Reply;
-        using var waiting = new CancellationTokenSource();
-        await Task.WhenAny(reply, Task.Delay(_shortCall, time, waiting.Token));
-        await waiting.CancelAsync();
-        if (!reply.IsCompleted)
+        if (!await reply.EndsWithin(_shortCall, time))
             return null;
         _polled = _polled?.Reply == reply ? null : _polled;
         return await reply;

@@ -21,9 +21,7 @@ internal sealed class Delivery(TimeProvider time, ILogger<Delivery> log)
     public async Task UntilOverdue(Task call, RoundAddress at, string receiver, IEnumerable<Payload?>? contents)
     {
         var due = TimeSpan.FromSeconds(LeastSeconds + (Payload.LengthOf(contents) / BytesPerSecond));
-        await call.WaitAsync(due, time)
-            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-        if (call.IsCompleted)
+        if (await call.EndsWithin(due, time))
         {
             await call;
             return;

@@ -28,8 +28,7 @@ internal sealed class InterimViews(SiloResources silo, ILogger log)
             return;
         do
         {
-            await round.WaitAsync(_stallTime, silo.Time)
-                .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+            await round.EndsWithin(_stallTime, silo.Time);
         }
         while (!round.IsCompleted && !_stallThrottle.IsDue);
 
