@@ -66,6 +66,17 @@ public sealed class StoredCommitTests : IDisposable
     }
 
     [Fact]
+    public void ASubmission_OmitsItsNullFields_ExceptTheProgram()
+    {
+        var stored = RecordDocuments.Encode(Submission.CreatePlaceholder("e"));
+
+        Assert.Equal(
+            """{"Text":"","Name":"e","Rounds":0,"SubmittedAt":"1970-01-01T00:00:00+00:00","Inputs":[],"Release":"unknown","Algorithm":"","""
+            + """ "Resolved":"","Program":null,"Clients":0,"ExternalClients":0,"Parameters":0,"ResidentBytes":0,"Notes":[]}""".Trim(),
+            Encoding.UTF8.GetString(stored));
+    }
+
+    [Fact]
     public void ARecord_IsStoredToTheBit()
     {
         var store = new ExperimentStore(new FileRecordStore(_folder.Path));
