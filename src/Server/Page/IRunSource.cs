@@ -33,9 +33,6 @@ internal interface IRunSource
     /// <summary>Makes the table of a study, as <c>starling compare</c> does for its directory.</summary>
     /// <exception cref="InputException">There is no such study, it is incomplete, or an option does not fit it.</exception>
     IStudyTable CompareStudy(string id, ComparisonOptions options);
-
-    /// <summary>Says why a table from <see cref="CompareStudy"/> may mix results from different inputs.</summary>
-    IReadOnlyList<string> ListWarnings(string id, IStudyTable table) => [];
 }
 
 /// <summary>A list of runs as the page gets it.</summary>

@@ -60,9 +60,6 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
 
     public IStudyTable CompareStudy(string id, ComparisonOptions options) => _studies.Compare(id, options);
 
-    public IReadOnlyList<string> ListWarnings(string id, IStudyTable table) =>
-        InputWarnings.Collect([.. table.Results.Select(result => result.Arm)]);
-
     public Task<RunCurves?> Curves(string id, int from) => Task.FromResult(Find(id) is { } folder ? Curves(folder).From(from) : null);
 
     // Only what the page may read is read.

@@ -38,7 +38,8 @@ internal static class PageComparisons
             return ComparedArms.From(studied, view);
         var table = runs.CompareStudy(study, view.ToStudyOptions());
         var compared = ComparedArms.FromStudy(table);
-        return compared with { Notes = [.. runs.ListWarnings(study, table), .. compared.Notes] };
+        var warnings = InputWarnings.Collect([.. table.Results.Select(result => result.Arm)]);
+        return compared with { Notes = [.. warnings, .. compared.Notes] };
     }
 
     public static Task<ComparedArms> ComparisonOfQuery(

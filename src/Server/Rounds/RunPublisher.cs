@@ -17,7 +17,7 @@ internal static class RunPublisher
             return silo.Files.Store(id, Table.RunFile, number, name, content);
         })]);
         CompletedRecords.FlushResult(silo.Store.Records, id);
-        silo.Store.SecureSums(id).DeleteBefore(run.NextRound);
+        new SecureRecords(silo.Store.Records, id).DeleteBefore(run.NextRound);
 
         // A list of experiments has no findings, but it shows the remark.
         return result with { Remark = string.Join(' ', [result.Remark, .. RunFinding.ListTexts(SiteSummary.ListFindings(run))]).Trim() };

@@ -29,8 +29,8 @@ internal sealed class SecureCoordinator
         if (experiment.Setup is not { HasExternalClients: true, Experiment.SecureAggregation: { } section })
             return null;
         var calls = new PhaseCalls(grains, silo.Time, waiting, section.PhaseSeconds);
-        return new(experiment,
-            new(calls, silo.Store.SecureSums(experiment.Id), reply => reply.Read(grains, silo.Transfers), silo.Time), log);
+        var records = new SecureRecords(silo.Store.Records, experiment.Id);
+        return new(experiment, new(calls, records, reply => reply.Read(grains, silo.Transfers), silo.Time), log);
     }
 
     /// <summary>Begins an attempt at a round.</summary>

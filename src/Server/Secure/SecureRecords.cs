@@ -92,9 +92,3 @@ internal sealed class SecureRecords(IRecordStore rows, string experiment)
         return found;
     }
 }
-
-internal static class SecureRecordsExtensions
-{
-    /// <summary>Returns the secure aggregation records of an experiment.</summary>
-    public static SecureRecords SecureSums(this ExperimentStore store, string id) => new(store.Records, id);
-}

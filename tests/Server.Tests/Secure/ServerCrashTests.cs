@@ -44,7 +44,7 @@ public sealed class ServerCrashTests
             _ = Task.Run(async () =>
             {
                 await Wait.Until(() => run.Tap.Seen.Count(seen => seen.IsReply(1, Kind.Mask)) == 4, "all have masked");
-                run.Store.SecureSums(SecureRun.Id).Delete(1);
+                new SecureRecords(run.Store.Records, SecureRun.Id).Delete(1);
                 await run.Restart(0);
                 await Wait.Pause(1000);     // attempts are numbered by seconds
                 await run.RestartServer();
