@@ -78,12 +78,7 @@ internal sealed class ClientAlgorithm(ExternalSetup setup, int client)
         return bytes;
     }
 
-    private static byte[] Numbers(Vector vector)
-    {
-        var numbers = new float[vector.Length];
-        vector.Storage.CopyToHost(numbers);
-        return MemoryMarshal.AsBytes(numbers.AsSpan()).ToArray();
-    }
+    private static byte[] Numbers(Vector vector) => MemoryMarshal.AsBytes(vector.ToArray().AsSpan()).ToArray();
 }
 
 /// <summary>Counts the gradients that a client computes.</summary>

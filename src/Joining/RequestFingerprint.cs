@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 
 namespace Starling.Joining;
@@ -23,13 +22,5 @@ internal static class RequestFingerprint
         return hash.GetHashAndReset();
     }
 
-    private static void Add(IncrementalHash hash, params ReadOnlySpan<uint> numbers)
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(uint)];
-        foreach (var number in numbers)
-        {
-            BinaryPrimitives.WriteUInt32LittleEndian(bytes, number);
-            hash.AppendData(bytes);
-        }
-    }
+    private static void Add(IncrementalHash hash, params ReadOnlySpan<uint> numbers) => hash.AppendData(MemoryMarshal.AsBytes(numbers));
 }
