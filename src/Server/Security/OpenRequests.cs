@@ -8,8 +8,8 @@ internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimePro
 {
     private readonly OnDemandTimer _timer = new(TimeSpan.FromSeconds(1), time);
 
-    // Of each the token's id.
-    private readonly ConcurrentDictionary<OpenRequest, string> _open = [];
+    // Cancelling a key aborts its request.
+    private readonly ConcurrentDictionary<CancellationTokenSource, (string Token, string Path)> _open = [];
 
     /// <summary>Serves a request whose caller is known.</summary>
     public async Task Serve(HttpContext http, RequestDelegate next)
@@ -20,8 +20,10 @@ internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimePro
             return;
         }
 
-        using var request = new OpenRequest(http);
-        _open[request] = token;
+        // The context is used for another request afterwards. Disposing of the registration waits for an abort that has begun.
+        var request = new CancellationTokenSource();
+        using var abort = request.Token.Register(http.Abort);
+        _open[request] = (token, $"{http.Request.Method} {http.Request.Path}");
         _timer.Wake();
         try
         {
@@ -51,34 +53,11 @@ internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimePro
 
     private void EndInvalid()
     {
-        string[] invalid = [.. _open.Values.Distinct().Where(token => !tokens.IsValid(token))];
-        foreach (var (request, _) in _open.Where(open => invalid.Contains(open.Value)))
-            rejections.Add(new(ProblemKind.Unauthenticated, "The token is no longer valid, so the request was terminated."), request.End());
-    }
-}
-
-/// <summary>A request under way. Its context is used for another one afterwards, so it must not be touched then.</summary>
-internal sealed class OpenRequest(HttpContext http) : IDisposable
-{
-    private readonly string _path = $"{http.Request.Method} {http.Request.Path}";
-    private readonly Lock _gate = new();
-    private bool _isOver;
-
-    /// <summary>Ends the request, unless it is over, and says which it was.</summary>
-    public string End()
-    {
-        lock (_gate)
+        string[] invalid = [.. _open.Values.Select(open => open.Token).Distinct().Where(token => !tokens.IsValid(token))];
+        foreach (var (request, (_, path)) in _open.Where(open => invalid.Contains(open.Value.Token)))
         {
-            if (!_isOver)
-                http.Abort();
+            request.Cancel();
+            rejections.Add(new(ProblemKind.Unauthenticated, "The token is no longer valid, so the request was terminated."), path);
         }
-
-        return _path;
-    }
-
-    public void Dispose()
-    {
-        lock (_gate)
-            _isOver = true;
     }
 }
