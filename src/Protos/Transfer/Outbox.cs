@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Starling.Protos.V1;
 
@@ -35,7 +34,7 @@ public sealed class Outbox<TMessage>(Func<Chunk, TMessage> wrap)
     /// <summary>Queues a blob from an offset on. A blob that is queued already is restarted at the offset.</summary>
     public void Send(BlobSource blob, int offset) => Change(() =>
     {
-        Remove(blob.Sha256);
+        _blobs.Remove(_blobs.FirstOrDefault(queued => queued.Blob.Sha256 == blob.Sha256));
         if (offset < blob.Length)
             _blobs.AddLast((blob, offset));
     });
@@ -91,17 +90,6 @@ public sealed class Outbox<TMessage>(Func<Chunk, TMessage> wrap)
             else
                 _blobs.RemoveFirst();
             return (wrap(chunk), _changed.Task, _isClosed);
-        }
-    }
-
-    private void Remove(ByteString sha256)
-    {
-        for (var node = _blobs.First; node is not null; node = node.Next)
-        {
-            if (node.Value.Blob.Sha256 != sha256)
-                continue;
-            _blobs.Remove(node);
-            return;
         }
     }
 }
