@@ -69,7 +69,7 @@ internal static class Cells
     public static string Time(double time)
     {
         var rounded = double.Parse(time.ToString("G3", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
-        return SignificantDigits.Of(rounded);
+        return NumberFormat.Number(rounded);
     }
 
     /// <summary>A time in seconds.</summary>
@@ -80,13 +80,13 @@ internal static class Cells
 
     /// <summary>A ratio with two decimals, or two significant digits below 0.1.</summary>
     public static string Ratio(double ratio) =>
-        ratio < 0.1 ? SignificantDigits.Of(ratio, 2) : ratio.ToString("0.00", CultureInfo.InvariantCulture);
+        ratio < 0.1 ? NumberFormat.Number(ratio, 2) : ratio.ToString("0.00", CultureInfo.InvariantCulture);
 
     /// <summary>Memory in megabytes of 10⁶ bytes, at least two significant digits.</summary>
-    public static string Megabytes(long bytes) => bytes == 0 ? "-" : $"{SignificantDigits.Of(bytes / 1e6, 2)} MB";
+    public static string Megabytes(long bytes) => bytes == 0 ? "-" : $"{NumberFormat.Number(bytes / 1e6, 2)} MB";
 
     /// <summary>A share in per cent.</summary>
-    public static string Percent(double? share) => share is { } value ? SignificantDigits.Percent(value, 1) : "-";
+    public static string Percent(double? share) => share is { } value ? NumberFormat.Percent(value, 1) : "-";
 
     /// <summary>Rows of a Markdown table, the first one its heading.</summary>
     public static string Table(IReadOnlyList<string> heading, IEnumerable<IReadOnlyList<string>> rows) =>

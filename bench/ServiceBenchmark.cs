@@ -85,7 +85,7 @@ internal static class ServiceBenchmark
         var (idle, before) = (silo.First.WorkingSet64, silo.First.TotalProcessorTime);
         await Task.Delay(_watched, cancellation);
         return $"An idle silo with file storage uses {Cells.Megabytes(fresh)} after startup, and {Cells.Megabytes(idle)} one minute after {QuickStarts} "
-            + $"quick-start runs.\nIt then uses {SignificantDigits.Percent((silo.First.TotalProcessorTime - before) / _watched, 2)} of a core.";
+            + $"quick-start runs.\nIt then uses {NumberFormat.Percent((silo.First.TotalProcessorTime - before) / _watched, 2)} of a core.";
     }
 
     private static IEnumerable<IReadOnlyList<string>> Ratios(List<IReadOnlyList<Score>> scores)
@@ -116,7 +116,7 @@ internal static class ServiceBenchmark
     }
 
     private static string Cell(Score score) =>
-        $"{SignificantDigits.Of(Score.Median(score.Runs.Select(run => run.ProcessorSeconds)), 2)} s CPU; {Cells.Megabytes(score.PeakBytes)}";
+        $"{NumberFormat.Number(Score.Median(score.Runs.Select(run => run.ProcessorSeconds)), 2)} s CPU; {Cells.Megabytes(score.PeakBytes)}";
 
     private static IReadOnlyList<string> Row(string name, IEnumerable<string> cells) => [name, .. cells];
 }

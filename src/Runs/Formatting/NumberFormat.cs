@@ -11,7 +11,8 @@ internal static class NumberFormat
     private static readonly (double Size, string Name)[] _bytes =
         [(1, "B"), (1e3, "kB"), (1e6, "MB"), (1e9, "GB"), (1e12, "TB"), (1e15, "PB")];
 
-    /// <summary>Significant digits, as <see cref="SignificantDigits.Of"/> describes them: 0.05075, 1.316e-5, 0.99998684.</summary>
+    /// <summary>Significant digits without trailing zeros: 0.05075, 1.316e-5, 0.99998684. All digits before the point are kept.</summary>
+    /// <param name="digits">From 1 to 15. If the number would round to 1, they are those of its distance to 1.</param>
     public static string Number(double? number, int digits = 4)
     {
         if (number is not { } value)

@@ -17,14 +17,14 @@ internal static class SecureObservations
         if (beyond.MaxBy(record => record.ExtraOf(NetworkColumns.Cut.Name)) is not { } worst)
             return null;
         return $"In {beyond.Length} of {run.Records.Count} rounds, more than 0.1 % of the update elements were clipped, up to "
-            + $"{SignificantDigits.Percent(worst.ExtraOf(NetworkColumns.Cut.Name)!.Value, 1)} in round {worst.Round}, which biases the "
+            + $"{NumberFormat.Percent(worst.ExtraOf(NetworkColumns.Cut.Name)!.Value, 1)} in round {worst.Round}, which biases the "
             + $"sum. Raise secure_aggregation.range above {run.Experiment.SecureAggregation?.Range}.";
     });
 
     /// <summary>The quantization step is larger than the updates.</summary>
     public static Observation Coarse { get; } = new("coarse", run => run.Resolution is var (step, update) && step > update
-        ? $"Rounding errors dominate the updates: secure aggregation changes the model in steps of {SignificantDigits.Of(step, 2)}, and "
-            + $"an update is about {SignificantDigits.Of(update, 2)}. Lower secure_aggregation.range"
+        ? $"Rounding errors dominate the updates: secure aggregation changes the model in steps of {NumberFormat.Number(step, 2)}, and "
+            + $"an update is about {NumberFormat.Number(update, 2)}. Lower secure_aggregation.range"
             + (run.Experiment.SecureAggregation!.MaxSamples is null ? "" : " or max_samples")
             + (run.Experiment.SecureAggregation.Bits < 32 ? ", or set bits: 32." : ".")
         : null);
@@ -59,6 +59,6 @@ internal static class SecureObservations
     private static string DropOutAdvice(double dropOut) =>
         dropOut == 0 ? "More clients per round help only if more than two thirds of them complete the protocol."
         : SecurePlan.Completing(dropOut) is > 2.0 / 3 ? "More clients per round make this less likely."
-        : $"Only {SignificantDigits.Percent(SecurePlan.Completing(dropOut), 0)} of the clients complete the protocol, and two thirds must. "
+        : $"Only {NumberFormat.Percent(SecurePlan.Completing(dropOut), 0)} of the clients complete the protocol, and two thirds must. "
             + "Lower secure_aggregation.drop_out below 0.126; larger rounds would be discarded more often.";
 }

@@ -13,7 +13,7 @@ internal static class SecurePlan
         var stay = $"{SecureSimulation.Threshold(holders)}{(holders < clients ? $" of any {holders} neighbours" : "")} must not drop out";
         if (rounds.DropOut > 0)
         {
-            var share = SignificantDigits.Percent(Discarded(holders, Completing(rounds.DropOut)), 0);
+            var share = NumberFormat.Percent(Discarded(holders, Completing(rounds.DropOut)), 0);
             stay += $", so {(holders < clients ? "at least" : "about")} {share} of the rounds will be discarded";
         }
 

@@ -67,9 +67,10 @@ public class NumberFormatTests
     [InlineData(1e6, "1000000")]
     [InlineData(2.5e20, "2.5e20")]
     [InlineData(double.NaN, "NaN")]
-    public void SignificantDigits_NeverShowZeroOrOneForAnotherNumber(double value, string text) => Assert.Equal(text, SignificantDigits.Of(value));
+    public void SignificantDigits_NeverShowZeroOrOneForAnotherNumber(double value, string text) =>
+        Assert.Equal(text, NumberFormat.Number(value));
 
     [Fact]
     public void SignificantDigits_OfANumberNextToOne_DifferFromOne() =>
-        Assert.All(Enumerable.Range(1, 52), bits => Assert.NotEqual("1", SignificantDigits.Of(1 - Math.Pow(2, -bits))));
+        Assert.All(Enumerable.Range(1, 52), bits => Assert.NotEqual("1", NumberFormat.Number(1 - Math.Pow(2, -bits))));
 }
