@@ -30,7 +30,7 @@ internal static class DerivedValues
     /// <summary>Returns all of them with their values, in the order of the file.</summary>
     public static OrderedDictionary<string, string> ListAll(string text)
     {
-        var keys = Configuration.Of(text).DistinctBy(key => key.Name).ToDictionary();
+        var keys = Configuration.ReadKeys(text);
         string?[] others =
         [
             DerivedDefaults.Order,

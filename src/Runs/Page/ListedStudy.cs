@@ -27,7 +27,7 @@ internal sealed record ListedStudy(string Id, string Name)
     public ListedRun NameRun(ListedRun run)
     {
         var name = ArmsByRun.GetValueOrDefault(run.Id, run.Name);
-        var keys = Configuration.Of(run.Experiment).DistinctBy(key => key.Name).ToDictionary();
+        var keys = Configuration.ReadKeys(run.Experiment);
         var setting = from key in Varied
                       let value = keys.GetValueOrDefault(key) ?? keys.GetValueOrDefault($"{key}.kind")
                       where value is not null

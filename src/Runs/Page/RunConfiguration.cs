@@ -13,8 +13,8 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
     /// <param name="text">The file, as resolved.</param>
     public static RunConfiguration From(string text)
     {
-        var keys = Configuration.Of(text).DistinctBy(key => key.Name).Select(key => new ConfiguredKey(key.Name, key.Value)).ToArray();
-        var values = keys.ToDictionary(key => key.Name, key => key.Value);
+        var values = Configuration.ReadKeys(text);
+        var keys = values.Select(key => new ConfiguredKey(key.Key, key.Value));
         var parts = keys.ToLookup(key => IsOfTheMachine(key.Name) || IsDefault(key, values));
         return new([.. parts[false]], [.. parts[true]]);
     }
@@ -130,6 +130,6 @@ internal sealed record ComparedKeys(IReadOnlyDictionary<string, string> Common, 
     }
 
     // Where files go to makes no other experiment.
-    private static Dictionary<string, string> KeysOf(ListedRun run) => Configuration.Of(run.Experiment)
-        .Where(key => !Configuration.IsIdle(key.Name)).DistinctBy(key => key.Name).ToDictionary();
+    private static Dictionary<string, string> KeysOf(ListedRun run) =>
+        Configuration.ReadKeys(run.Experiment).Where(key => !Configuration.IsIdle(key.Key)).ToDictionary();
 }

@@ -14,7 +14,7 @@ internal static class InitialRepeatability
     {
         if (setup.File.Program is not { } program)
             return true;
-        var model = Configuration.GroupOf(Configuration.Of(setup.File.Text).Where(key => Configuration.IsIn(key.Name, "model")));
+        var model = Configuration.GroupOf(Configuration.ReadKeys(setup.File.Text).Where(key => Configuration.IsIn(key.Key, "model")));
         var answers = _answers.GetOrCreateValue((object?)program.Workers ?? program);
         return answers.GetOrAdd(model, _ => new(() => CreateAgain(setup, program))).Value;
     }

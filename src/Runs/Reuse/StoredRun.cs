@@ -19,9 +19,10 @@ internal sealed class StoredRun(RunFolder folder, Manifest manifest)
     public bool HasCheckpoint => File.Exists(folder.Checkpoint);
 
     /// <summary>The value of <c>rounds</c>, which a run that stopped early has not reached.</summary>
-    public int PlannedRounds => int.TryParse(ParseKeys(Text).GetValueOrDefault("rounds"), CultureInfo.InvariantCulture, out var rounds)
-        ? rounds
-        : manifest.Rounds;
+    public int PlannedRounds =>
+        int.TryParse(Configuration.ReadKeys(Text).GetValueOrDefault("rounds"), CultureInfo.InvariantCulture, out var rounds)
+            ? rounds
+            : manifest.Rounds;
 
     /// <summary>See <see cref="ComputeFamily"/>.</summary>
     public string Family => field ??= ComputeFamily(Text);
@@ -42,7 +43,7 @@ internal sealed class StoredRun(RunFolder folder, Manifest manifest)
 
     /// <summary>Hashes the keys of a resolved file that stay the same when a study replaces a run.</summary>
     public static string ComputeFamily(string text) =>
-        Configuration.GroupOf(Configuration.Of(text).Where(key => key.Name is not ("rounds" or "model.cpu_backend" or "corrections")));
+        Configuration.GroupOf(Configuration.ReadKeys(text).Where(key => key.Key is not ("rounds" or "model.cpu_backend" or "corrections")));
 
     public void MarkOutdated() =>
         AtomicFile.Write(folder.In(OutdatedMark), "Round 1 of this arm gave another result later, so its study no longer uses this run.\n");
@@ -60,11 +61,9 @@ internal sealed class StoredRun(RunFolder folder, Manifest manifest)
     /// <summary>Lists the keys in which an experiment differs from this one, other than those that limit its resources.</summary>
     public IEnumerable<(string Key, string Before, string Now)> ListChangedKeys(RunSetup setup)
     {
-        var before = ParseKeys(Text);
-        var now = ParseKeys(setup.File.Text);
+        var before = Configuration.ReadKeys(Text);
+        var now = Configuration.ReadKeys(setup.File.Text);
         return Configuration.Differing([before, now]).Where(key => key is not ("parallelism" or "max_memory"))
             .Select(key => (key, Configuration.ValueOf(key, before), Configuration.ValueOf(key, now)));
     }
-
-    private static Dictionary<string, string> ParseKeys(string text) => Configuration.Of(text).DistinctBy(key => key.Name).ToDictionary();
 }

@@ -149,8 +149,7 @@ internal static partial class SweepGrouping
     private static string[]? NamesOf(IReadOnlyDictionary<string, string>[] experiments, Setting[] settings, string[] ignored, bool byName)
     {
         var rest = Array.ConvertAll(experiments, keys => keys.Where(key => !ignored.Any(section => Configuration.IsIn(key.Key, section))));
-        var groups = Array.ConvertAll(
-            rest, keys => Configuration.GroupOf(keys.Where(key => byName || key.Key != Name).Select(key => (key.Key, key.Value))));
+        var groups = Array.ConvertAll(rest, keys => Configuration.GroupOf(keys.Where(key => byName || key.Key != Name)));
         if (groups.Zip(settings).Distinct().Count() < experiments.Length)
             return null;
 
