@@ -48,7 +48,7 @@ internal sealed class AdviseCommand(Terminal terminal, Catalogue catalogue)
         var (target, steps) = (parsed.GetValue(_target), parsed.GetValue(_steps)?.Split(',').Select(StepsOf).ToArray());
         if (target is { } loss && !double.IsFinite(loss))
             throw new InputException($"--target-loss: expected a finite number, got {loss}.");
-        var file = CheckedFile.Load("advise", [parsed.GetValue(_file)!], parsed.GetValue(_sets)!, catalogue).Single();
+        var file = CheckedFile.Load("advise", parsed.GetValue(_file)!, parsed.GetValue(_sets)!, catalogue);
         file.WriteOverrideNotes(terminal);
         var task = file.Naming(() => AdviceTask.Create(file.Experiment with { Recent = new() }, parsed.GetValue(_links)!, steps, target));
         var folder = parsed.GetValue(_output) ?? Path.Combine("runs", "advice");

@@ -32,7 +32,7 @@ internal sealed class CheckCommand(Terminal terminal, Catalogue catalogue)
     }.Does((parsed, _) => Task.Run(() =>
     {
         var sets = parsed.GetValue(_sets)!;
-        var files = parsed.GetValue(_file) is { } file ? CheckedFile.Load("check", [file], sets, catalogue) : OwnAlgorithms(sets);
+        var files = parsed.GetValue(_file) is { } file ? [CheckedFile.Load("check", file, sets, catalogue)] : OwnAlgorithms(sets);
         files[0].WriteOverrideNotes(terminal);
         bool[] hold = [.. files.Select(file => file.Naming(() => Holds(file.Experiment)))];
         return hold.All(holds => holds) ? ExitCode.Done : ExitCode.Failed;

@@ -23,7 +23,7 @@ internal sealed class DataShowCommand(Terminal terminal, Catalogue catalogue)
 
     private void Execute(ParseResult parsed)
     {
-        var file = CheckedFile.Load("data show", [parsed.GetValue(_file)!], parsed.GetValue(_sets)!, catalogue).Single();
+        var file = CheckedFile.Load("data show", parsed.GetValue(_file)!, parsed.GetValue(_sets)!, catalogue);
         file.WriteOverrideNotes(terminal);
         var report = file.Naming(() => PartitionReport.Of(ExperimentSetup.LoadData(file.Experiment)));
         var svg = parsed.GetValue(_svg) is { } path ? Path.GetFullPath(path) : null;

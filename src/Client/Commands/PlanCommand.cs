@@ -56,7 +56,7 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
             TuningSeeds = RunCommand.SeedsOf(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
         };
         if (seeds is null && request is { Paths.Length: 1, Tune: [], Vary: [], TuningSeeds: 1 })
-            PlanRun(parsed, CheckedFile.Load("plan", request.Paths, request.Sets, catalogue).Single(), cancellation);
+            PlanRun(parsed, CheckedFile.Load("plan", request.Paths[0], request.Sets, catalogue), cancellation);
         else if (parsed.GetValue(_duration))
             PlanStudy(parsed, request, cancellation);
         else

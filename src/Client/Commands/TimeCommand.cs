@@ -23,7 +23,7 @@ internal sealed class TimeCommand(Terminal terminal, Catalogue catalogue)
 
     private void Execute(ParseResult parsed, CancellationToken cancellation)
     {
-        var checkedFile = CheckedFile.Load("time", [parsed.GetValue(_file)!], parsed.GetValue(_sets)!, catalogue).Single().ToSimulation();
+        var checkedFile = CheckedFile.Load("time", parsed.GetValue(_file)!, parsed.GetValue(_sets)!, catalogue).ToSimulation();
         checkedFile.WriteOverrideNotes(terminal);
         var setup = checkedFile.Naming(() => ExperimentSetup.Load(checkedFile.Experiment));
         if (setup.HasExternalClients)
