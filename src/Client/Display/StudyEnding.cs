@@ -50,7 +50,7 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
 
     private bool Fits(string text)
     {
-        var notes = StudyText.WrapNotes([.. table.Notes, .. warnings.Select(warning => $"warning: {warning}")], Width);
+        var notes = TableText.WrapNotes([.. table.Notes, .. warnings.Select(warning => $"warning: {warning}")], Width);
         return text.Count(letter => letter == '\n') + notes.Count() + ReservedLines <= terminal.Screen.ReadSize().Height;
     }
 
@@ -58,14 +58,14 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
     {
         if (table.Notes.Count + warnings.Count > 0)
             terminal.Out.Write('\n');
-        foreach (var line in StudyText.WrapNotes(table.Notes, Width))
+        foreach (var line in TableText.WrapNotes(table.Notes, Width))
             terminal.Out.Write($"{line}\n");
         WriteWarnings(terminal, warnings);
     }
 
     private string RenderTable(bool isBrief)
     {
-        var text = StudyText.JoinParagraphs(StudyText.RenderMain(table, Width, isBrief));
+        var text = TableText.JoinParagraphs(StudyText.RenderMain(table, Width, isBrief));
         if (table is not SweepTable { Sweep.Measure: var measure })
             return text;
 
@@ -82,10 +82,10 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
         if (others.Tables.Except(others.SiteTables).Any())
             omitted.Add("other metrics");
         var remainder = omitted.Count > 0 ? $" For {RunInput.JoinLabels(omitted)}, see table.txt." : "";
-        return StudyText.JoinParagraphs(
+        return TableText.JoinParagraphs(
         [
             LineWrapping.WrapProse(table.Caption + remainder, Width, indent: 0),
-            .. others.SiteTables.Select(sites => StudyText.RenderOther(sites, Width)),
+            .. others.SiteTables.Select(sites => TableLayout.Render(sites, Width)),
         ]);
     }
 }

@@ -22,27 +22,16 @@ internal static class StudyText
         return [RenderStudy((StudyTable)table, width, isBrief)];
     }
 
-    /// <summary>Returns the lines of one of the <see cref="OtherMetrics.Tables"/>.</summary>
-    public static List<string> RenderOther(List<string[]> columns, int width) =>
-        TableLayout.Render(columns.Select((cells, i) => new TableColumn(cells[0], cells[1..]) { AlignsRight = i > 0 }), width);
-
-    public static IEnumerable<string> WrapNotes(IEnumerable<string> notes, int width) =>
-        notes.SelectMany(note => LineWrapping.WrapProse(note, width, indent: 2));
-
-    public static string JoinParagraphs(IEnumerable<IEnumerable<string>> paragraphs)
+    private static string Render(IStudyTable table, int width)
     {
-        var texts = paragraphs.Select(lines => string.Join('\n', lines)).Where(text => text != "");
-        return string.Join("\n\n", texts) + "\n";
+        IEnumerable<string>[] parts =
+        [
+            .. RenderMain(table, width, isBrief: false),
+            table is StudyTable study ? TableText.WrapNotes(DescribeNumberedArms([.. study.Comparison.Arms]), width) : [],
+            .. new OtherMetrics(table.Results).Tables.Select(other => TableLayout.Render(other, width)),
+        ];
+        return TableText.AppendNotes(parts, table, width);
     }
-
-    private static string Render(IStudyTable table, int width) => JoinParagraphs(
-    [
-        .. RenderMain(table, width, isBrief: false),
-        table is StudyTable study ? WrapNotes(DescribeNumberedArms([.. study.Comparison.Arms]), width) : [],
-        .. new OtherMetrics(table.Results).Tables.Select(other => RenderOther(other, width)),
-        WrapNotes(table.Notes, width),
-        LineWrapping.WrapProse(table.Caption, width, indent: 0),
-    ]);
 
     private static IEnumerable<string> DescribeNumberedArms(Arm[] arms)
     {
@@ -56,12 +45,8 @@ internal static class StudyText
 
     private static List<string> RenderStudy(StudyTable table, int width, bool isBrief)
     {
-        var rows = table.Comparison.Rows.Select(table.ListShownCells).ToArray();
-        var columns = table.Headings.Select((heading, i) => new TableColumn(heading, Array.ConvertAll(rows, row => row[i]))
-        {
-            AlignsRight = heading != "",
-            Overflow = isBrief && i > VerdictColumn ? Overflow.Drop : Overflow.Keep,
-        }).ToArray();
+        var columns = table.FillColumns(marksBounds: true)
+            .Select((column, i) => isBrief && i > VerdictColumn ? column with { Overflow = Overflow.Drop } : column);
         return TableLayout.Render(columns, width);
     }
 

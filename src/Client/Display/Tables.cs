@@ -1,6 +1,6 @@
 using Spectre.Console;
-using Overflow = Starling.Client.Terminals.Overflow;
-using TableColumn = Starling.Client.Terminals.TableColumn;
+using Overflow = Starling.Runs.Formatting.Overflow;
+using TableColumn = Starling.Runs.Formatting.TableColumn;
 
 namespace Starling.Client.Display;
 

@@ -3,11 +3,6 @@ namespace Starling.Runs.Studies.Tables;
 /// <summary>The table of a study, for a terminal, Markdown and LaTeX.</summary>
 internal sealed class StudyTable : IStudyTable
 {
-    private const int Width = 79;
-
-    // The columns of a wider table continue below it.
-    private const int TableWidth = 100;
-
     // A long name of the baseline does not fit a page twice.
     private const int MaxLatexHeading = 30;
 
@@ -46,6 +41,15 @@ internal sealed class StudyTable : IStudyTable
     /// <summary>Returns the cells for a terminal or a page, with <see cref="ArmRow.BoundSign"/>.</summary>
     public string[] ListShownCells(ArmRow row) => [.. Columns.Select(one => (one.MayBeBound ? row.BoundSign : "") + one.Cell(row))];
 
+    /// <summary>Returns the columns with their cells. Only the names and the verdicts have no heading, and are left-aligned.</summary>
+    /// <param name="marksBounds">Whether the cells are those of <see cref="ListShownCells"/>.</param>
+    public TableColumn[] FillColumns(bool marksBounds = false)
+    {
+        var rows = Comparison.Rows.Select(row => marksBounds ? ListShownCells(row) : [.. Cells(row)]).ToArray();
+        var columns = Headings.Select((heading, i) => new TableColumn(heading, Array.ConvertAll(rows, row => row[i])));
+        return [.. columns.Select(column => column with { AlignsRight = column.Heading != "" })];
+    }
+
     public IReadOnlyList<string> Notes => field ??= [.. CollectNotes()];
 
     /// <summary>Whether the table includes the results of the study's hyperparameter search.</summary>
@@ -59,23 +63,26 @@ internal sealed class StudyTable : IStudyTable
     /// <summary>The table, its notes and its caption, for a terminal.</summary>
     public override string ToString()
     {
-        IEnumerable<string>[] paragraphs =
+        TableColumn[] keys =
         [
-            .. SplitToFit(Columns[0], Columns[1..]).Select(Lines), .. new OtherMetrics(Results).ListTables(), .. KeyTables().Select(Lines),
-            Notes.SelectMany(note => LineWrapping.WrapProse(note, Width, indent: 2)), LineWrapping.WrapProse(Caption, Width, indent: 0),
+            new("differences", [.. Comparison.Rows.Select(Columns[0].Cell)]),
+            .. Differences.Select(key => new TableColumn(key.Name, key.Values)),
         ];
-        return string.Join("\n\n", paragraphs.Where(lines => lines.Any()).Select(lines => string.Join('\n', lines))) + "\n";
+        IEnumerable<string>[] parts =
+        [
+            .. TableText.SplitToFit(FillColumns(), TableText.TableWidth),
+            .. new OtherMetrics(Results).ListTables(),
+            .. TableText.SplitToFit(keys, TableText.TableWidth),
+        ];
+        return TableText.AppendNotes(parts, this);
     }
 
     public Drawing Figure() => StudyFigure.Draw(Comparison);
 
     public string Markdown()
     {
-        var lines = Comparison.Rows.Select(Cells).Prepend(Headings)
-            .Select(cells => $"| {string.Join(" | ", cells.Select(Escapes.Markdown))} |").ToList();
-        lines.Insert(1, $"|{string.Concat(Columns.Select(column => column.IsText ? "---|" : "--:|"))}");
-        var others = new OtherMetrics(Results).WriteMarkdown();
-        return $"{string.Join('\n', lines)}\n\n{others}{string.Join(" \n", Notes.Append(Caption).Select(Escapes.Markdown))}\n";
+        var tables = TableText.WriteMarkdown(FillColumns()) + new OtherMetrics(Results).WriteMarkdown();
+        return $"{tables}{string.Join(" \n", Notes.Append(Caption).Select(Escapes.Markdown))}\n";
     }
 
     /// <summary>The table for a paper, with booktabs rules. The best arm is bold if it is better than the baseline.</summary>
@@ -87,15 +94,8 @@ internal sealed class StudyTable : IStudyTable
         var rows = Comparison.Rows.Select(row => string.Join(" & ", columns.Select((column, i) => LatexCell(row, column, i, row == best))));
         if (Comparison.Rows.Count > 1 && columns[2].Heading.Length > MaxLatexHeading)
             columns[2] = columns[2] with { Heading = "vs baseline" };
-        var main = $$"""
-            \begin{tabular}{l{{new string('r', columns.Length - 1)}}}
-            \toprule
-            {{string.Join(" & ", columns.Select(column => Escapes.Latex(column.Heading)))}} \\
-            \midrule
-            {{string.Join(" \\\\\n", rows)}} \\
-            \bottomrule
-            \end{tabular}
-            """;
+        var head = string.Join(" & ", columns.Select(column => Escapes.Latex(column.Heading)));
+        var main = SweepLatex.WriteTabular(columns.Length - 1, [$@"{head} \\", @"\midrule", .. rows.Select(row => $@"{row} \\")]);
         var comments = string.Concat(Notes.Append(Caption).Select(note => $"% {Escapes.OneLine(note)}\n"));
         return $"{new OtherMetrics(Results).StackLatex(main)}\n{comments}";
     }
@@ -120,10 +120,10 @@ internal sealed class StudyTable : IStudyTable
         var costs = CostCells.List(Comparison.Options);
         Column?[] columns =
         [
-            new("", IsText: true, row => Escapes.OneLine(row.Name)),
-            new(Comparison.Measure.Title, IsText: false, Result),
-            several ? new($"vs {Escapes.OneLine(baseline.Row.Name)}", IsText: false, Difference) : null,
-            several ? new("", IsText: true, row => row.Wording) : null,
+            new("", row => Escapes.OneLine(row.Name)),
+            new(Comparison.Measure.Title, Result),
+            several ? new($"vs {Escapes.OneLine(baseline.Row.Name)}", Difference) : null,
+            several ? new("", row => row.Wording) : null,
             .. costs.Select(cost => CreateColumn($"at equal {cost.Title}", one => CostCells.FormatAtEqualCost(one, cost.Budget, _numbers))),
             CreateColumn(StudyNumbers.NameOtherModels(Comparison.Measure), result =>
                 Comparison.ScoreOtherModels(result.Arm) is { } others ? _numbers.Summary(others) : null),
@@ -134,7 +134,7 @@ internal sealed class StudyTable : IStudyTable
         ];
         Column?[] ofWholeRuns =
         [
-            Comparison.Target is null ? null : new($"to {_numbers.Target}", IsText: false, FormatTarget) { MayBeBound = true },
+            Comparison.Target is null ? null : new($"to {_numbers.Target}", FormatTarget) { MayBeBound = true },
             .. from cost in costs
                where several && Comparison.Spent(baseline.Arm, cost.Budget) is not null
                select CreateColumn(cost.Title, result => CostCells.FormatRatio(CostCells.FindRatio(result, baseline, cost.Budget))),
@@ -148,7 +148,7 @@ internal sealed class StudyTable : IStudyTable
     private Column? CreateColumn(string heading, Func<ArmResult, string?> format)
     {
         var cells = Results.ToDictionary(result => (object)result.Row, format, ReferenceEqualityComparer.Instance);
-        return cells.Values.Any(cell => cell is not null) ? new(heading, IsText: false, row => cells[row] ?? NumberFormat.Missing) : null;
+        return cells.Values.Any(cell => cell is not null) ? new(heading, row => cells[row] ?? NumberFormat.Missing) : null;
     }
 
     // There is no column of verdicts, so what replaces a verdict goes into that of the differences.
@@ -160,32 +160,6 @@ internal sealed class StudyTable : IStudyTable
         (2, var difference) when row is { Obstacle: not null, Difference: not null } => $"{difference} ({row.Wording})",
         (_, var cell) => cell,
     };
-
-    private List<Column[]> KeyTables() => SplitToFit(
-        Columns[0] with { Heading = "differences" },
-        Differences.Select(key => new Column(key.Name, IsText: true, row => key.Values[Comparison.Rows.ToList().IndexOf(row)])));
-
-    // As many tables as it takes to fit the width.
-    private List<Column[]> SplitToFit(Column names, IEnumerable<Column> columns)
-    {
-        List<Column[]> tables = [];
-        foreach (var column in columns)
-        {
-            if (tables.Count > 0 && (column.Heading == "" || WidthOf([.. tables[^1], column]) <= TableWidth))
-                tables[^1] = [.. tables[^1], column];
-            else
-                tables.Add([names, column]);
-        }
-
-        return tables;
-    }
-
-    private IEnumerable<string> Lines(Column[] columns)
-    {
-        var cells = Comparison.Rows.Select(row => Array.ConvertAll(columns, column => column.Cell(row)));
-        var lines = TextLayout.Align([Array.ConvertAll(columns, column => column.Heading), .. cells], i => !columns[i].IsText);
-        return [lines[0], new string('─', lines.Max(line => line.Length)), .. lines[1..]];
-    }
 
     private string Result(ArmRow row) => row switch
     {
@@ -212,10 +186,7 @@ internal sealed class StudyTable : IStudyTable
     public static string Reached(ArmRow row) =>
         (double.IsFinite(row.RoundsToTarget) ? NumberFormat.Count(row.RoundsToTarget) : "–") + CountReached(row);
 
-    private int WidthOf(Column[] columns) =>
-        columns.Sum(column => Comparison.Rows.Select(column.Cell).Append(column.Heading).Max(cell => cell.Length) + 2) - 2;
-
-    private sealed record Column(string Heading, bool IsText, Func<ArmRow, string> Cell)
+    private sealed record Column(string Heading, Func<ArmRow, string> Cell)
     {
         public bool MayBeBound { get; init; }
     }

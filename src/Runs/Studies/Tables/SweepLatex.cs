@@ -27,14 +27,12 @@ internal static class SweepLatex
     public static string Write(IReadOnlyList<SweepBlock> blocks)
     {
         var columns = CountColumns(blocks);
-        return $$"""
-            \begin{tabular}{l{{new string('r', columns)}}}
-            \toprule
-            {{string.Join("\n\\midrule\n", blocks.Select(block => WriteBlock(block, columns)))}}
-            \bottomrule
-            \end{tabular}
-            """;
+        return WriteTabular(columns, [string.Join("\n\\midrule\n", blocks.Select(block => WriteBlock(block, columns)))]);
     }
+
+    /// <param name="columns">The number of right-aligned columns, which follow that of the names.</param>
+    public static string WriteTabular(int columns, IEnumerable<string> lines) =>
+        string.Join('\n', [$@"\begin{{tabular}}{{l{new string('r', columns)}}}", @"\toprule", .. lines, @"\bottomrule", @"\end{tabular}"]);
 
     private static string WriteBlock(SweepBlock block, int columns)
     {
