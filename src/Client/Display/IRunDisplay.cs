@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Starling.Client.Display;
 
 /// <summary>Shows one run as it goes on. Disposed when the run is over, however it ended.</summary>
@@ -74,27 +72,21 @@ internal sealed record PlanView(
     string Name, string Algorithm, int Clients, long Parameters, int Rounds, int DoneRounds, IReadOnlyList<string> Notes)
 {
     /// <summary>The notes that the summary will show.</summary>
-    [JsonIgnore]
     public IReadOnlyList<RunFinding> Findings { get; init; } = [];
 
     /// <summary>Whether there is no server.</summary>
-    [JsonIgnore]
     public bool IsDecentralised { get; init; }
 
     /// <summary>Whether the global model has a part that only the clients train.</summary>
-    [JsonIgnore]
     public bool HasPersonalPart { get; init; }
 
     /// <summary>The columns of metrics.csv that are exact only in the last round.</summary>
-    [JsonIgnore]
     public IReadOnlyList<string> EstimatedColumns { get; init; } = [];
 
     /// <summary>The test accuracy of a constant prediction, or null if it is unknown.</summary>
-    [JsonIgnore]
     public double? ChanceAccuracy { get; init; }
 
     /// <summary>What to change if the run does not learn, or null.</summary>
-    [JsonIgnore]
     public string? Remedy { get; init; }
 
     /// <summary>One line, and one for each note.</summary>

@@ -3,7 +3,12 @@ namespace Starling.Client.Display;
 /// <summary>A run as <see cref="JsonLines"/>: an event each.</summary>
 internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
 {
-    public void Started(PlanView plan) => Write("started", plan, plan.Notes.Count == 0 ? "notes" : "");
+    public void Started(PlanView plan)
+    {
+        var notes = plan.Notes.Count > 0 ? plan.Notes : null;
+        var content = new { plan.Name, plan.Algorithm, plan.Clients, plan.Parameters, plan.Rounds, plan.DoneRounds, Notes = notes };
+        Write("started", content, "notes");
+    }
 
     public void Finished(RoundRecord round, RunProgress progress)
     {
@@ -31,14 +36,7 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
             Note = end.Remark,
             Extra = progress.ClientAccuracies.ToDictionary(one => one.Measure.Column, one => one.Value),
         };
-        List<string> without = [];
-        if (end.Privacy is null)
-            without.Add("privacy");
-        if (end.Best is null)
-            without.Add("best");
-        if (end.Remark is null)
-            without.Add("note");
-        Write("finished", content, [.. without]);
+        Write("finished", content, "privacy", "best", "note");
     }
 
     /// <summary>Serialises an object with the entries of its <c>Extra</c> at the top level.</summary>
@@ -55,11 +53,11 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
         return line;
     }
 
-    private void Write(string what, object content, params string[] without)
+    private void Write(string what, object content, params string[] omittedIfNull)
     {
         var line = Flatten(content);
         line.Insert(0, "event", what);
-        foreach (var name in without)
+        foreach (var name in omittedIfNull.Where(name => line[name] is null))
             line.Remove(name);
         terminal.Out.WriteVerbatim(line.ToJsonString());
     }
