@@ -24,7 +24,7 @@ internal static class RunCharts
                 Curve("lowest node", records, r => ReadOfNodes(r, NodeColumns.MinAccuracy)) with { Dashed = true },
                 Curve("highest node", records, r => ReadOfNodes(r, NodeColumns.MaxAccuracy)) with { Dashed = true })),
             .. requested.Append(TrainingColumns.Epsilon).Select(column => new Chart(
-                TitleOf(column.Name), Quantity.Rounds, ChooseQuantity(column),
+                TextLayout.CreateTitle(column.Name), Quantity.Rounds, ChooseQuantity(column),
                 [Curve(Mark(column.Name, column.Name), records, r => (double?)column.Of(r))])),
             new("Elements clipped in secure aggregation", Quantity.Rounds, new("", Unit.Share), [
                 Curve("clipped", records, ExtraOf(NetworkColumns.Cut)),
@@ -40,7 +40,9 @@ internal static class RunCharts
                 : []),
             new("Consensus distance", Quantity.Rounds, Quantity.Loss, [Curve("consensus distance", records, r => r.ConsensusDistance)]),
             new("Cumulative bytes", Quantity.Rounds, new("", Unit.Bytes), [.. CreateByteCurves(records, isDecentralised)]),
-            new("Cumulative wall time", Quantity.Rounds, new("", Unit.Seconds), [Curve("rounds", work), Curve("evaluation", evaluation)]),
+            new("Cumulative wall time", Quantity.Rounds, new("", Unit.Seconds), [
+                Series.Finite("rounds", work), Series.Finite("evaluation", evaluation),
+            ]),
         ];
         return [.. charts.Where(chart => !chart.IsEmpty)];
 
@@ -60,9 +62,6 @@ internal static class RunCharts
         }
     }
 
-    /// <summary>A column's name as people read it: "f1_macro" is "F1 macro".</summary>
-    internal static string TitleOf(string column) => TextLayout.CreateTitle(column);
-
     private static Quantity ChooseQuantity(RoundColumn column) => column.Unit == Unit.Share
         ? Quantity.Accuracy
         : new("", Unit.Number, MayBeLog: column.Name is LandscapeMetrics.GradientNorm or LandscapeMetrics.Dissimilarity);
@@ -74,7 +73,7 @@ internal static class RunCharts
     private static IEnumerable<Series> CreateByteCurves(IReadOnlyList<RoundRecord> records, bool isDecentralised) =>
         from link in records.SelectMany(record => record.Cost.ListLinks(isDecentralised)).Select(link => link.Name).Distinct()
         let bytes = Running(records, record => Array.Find(record.Cost.ListLinks(isDecentralised), one => one.Name == link).Bytes.Total)
-        select Curve(isDecentralised ? "to neighbours" : link, bytes) with { Dashed = link == "down" };
+        select Series.Finite(isDecentralised ? "to neighbours" : link, bytes) with { Dashed = link == "down" };
 
     private static IEnumerable<(double X, double? Y)> Outline(int[] heights)
     {
@@ -99,8 +98,6 @@ internal static class RunCharts
 
     private static Series Curve(string name, IReadOnlyList<RoundRecord> records, Func<RoundRecord, double?> value) =>
         Series.Finite(name, records.Select(r => ((double)r.Round, value(r))));
-
-    private static Series Curve(string name, IReadOnlyList<(double X, double? Y)> points) => Series.Finite(name, points);
 
     private static Func<RoundRecord, double?> ExtraOf(RoundColumn column) => record => record.ExtraOf(column.Name);
 

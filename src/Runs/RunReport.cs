@@ -50,7 +50,7 @@ internal sealed class RunReport(
             Static = Html.Charts(charts),
             Below = string.Concat(
                 Html.Section("Metrics", MetricsTable.Render(records, requested)),
-                Html.Section("Participation", ParticipationSummary.Render(records, views)),
+                Html.Section("Participation", Html.Facts(ParticipationSummary.ListFacts(records, views))),
                 Html.Section("Reproduction", Html.Facts(Reproduction())),
                 Html.Section("Configuration", ConfigurationOf(text))),
         }.Write(folder.In("report.html"));
@@ -177,9 +177,7 @@ internal static class MetricsTable
 /// <summary>How many clients took part, and how large they are.</summary>
 internal static class ParticipationSummary
 {
-    public static string Render(IReadOnlyList<RoundRecord> records, RunViews views) => Html.Facts(Summary(records, views));
-
-    private static IEnumerable<(string Name, string Value)> Summary(IReadOnlyList<RoundRecord> records, RunViews views)
+    public static IEnumerable<(string Name, string Value)> ListFacts(IReadOnlyList<RoundRecord> records, RunViews views)
     {
         var (counts, data, member) = (records.Select(r => r.Participants).DefaultIfEmpty().ToArray(), views.Data, views.Member);
         yield return ("participants per round", $"mean {NumberFormat.Count(counts.Average())}, from {counts.Min()} to {counts.Max()}");

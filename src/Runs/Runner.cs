@@ -77,9 +77,5 @@ public static class Runner
         public void Started(RunSetup setup, string directory, int roundsDone) => Notes = setup.Notes;
 
         public void RoundFinished(RoundRecord record) => each?.Invoke(record);
-
-        public void Observed(IReadOnlyList<string> observations)
-        {
-        }
     }
 }

@@ -11,8 +11,8 @@ internal static class CostObservations
         var counted = run.Records.Sum(record => record.Gradients);
         if (run.IsRunning || run.Records.Any(record => record.Gradients is null) || !(counted < run.DeclaredGradients))
             return null;
-        return $"Simulated time covers the {run.DeclaredGradients} per-sample gradients that {run.Algorithm.Name} declares, but {counted} "
-            + "were counted. Lower its `passes`, unless the surplus is other work, such as a teacher's forward pass.";
+        return $"Simulated time covers the {run.DeclaredGradients} per-sample gradients that {run.Experiment.Algorithm.Name} declares, "
+            + $"but {counted} were counted. Lower its `passes`, unless the surplus is other work, such as a teacher's forward pass.";
     });
 
     /// <summary>The workers of the GPUs wait for more than a third of a run. That says nothing about the load of the GPUs.</summary>

@@ -24,7 +24,7 @@ internal static class DataObservations
         return $"The classes are imbalanced: one has {Percent(run.LargestClass)} of the test samples, so the accuracy of "
             + $"{Percent(accuracy)} says little. {count}"
             + $"Judge the model by its balanced accuracy ({Percent(balanced)}) or by the metric auc."
-            + (FindRemedy(run) is { } cause ? $" {cause}" : remedy);
+            + (FindRemedy(run.Inspection) is { } cause ? $" {cause}" : remedy);
     });
 
     /// <summary>A regression on large targets has not even learned their mean.</summary>
@@ -66,9 +66,6 @@ internal static class DataObservations
     public static bool IsImbalanced(ObservedRun run) => run.Records is [.., var last] && ChanceLevel.IsImbalanced(last, run.LargestClass);
 
     /// <summary>Returns what to change if the data explains why a run does not learn, and otherwise null.</summary>
-    public static string? FindRemedy(ObservedRun run) => FindRemedy(run.Inspection);
-
-    /// <inheritdoc cref="FindRemedy(ObservedRun)"/>
     public static string? FindRemedy(Training.Data.DataInspection? inspection) => inspection switch
     {
         { UntrainedShare: > 0.5 } => "Most test samples have a class that no training sample has; check the labels.",

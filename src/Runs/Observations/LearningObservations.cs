@@ -159,7 +159,7 @@ internal static class LearningObservations
     // A cause other than the local learning rate.
     private static string? FindCause(ObservedRun run)
     {
-        if (DataObservations.FindRemedy(run) is { } remedy)
+        if (DataObservations.FindRemedy(run.Inspection) is { } remedy)
             return remedy;
         if (run.GrowingError is { } note)
             return $"Check {note}.";

@@ -291,9 +291,5 @@ internal sealed class StudyRunner
                     report(run, record);
             }
         }
-
-        public void Observed(IReadOnlyList<string> observations)
-        {
-        }
     }
 }

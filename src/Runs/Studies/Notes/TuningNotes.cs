@@ -21,8 +21,10 @@ internal static class TuningNotes
         foreach (var key in tuning.Chosen.Keys.Where(key => key != tuning.Edge))
         {
             var tried = tuning.Tried.Select(trial => trial.Values);
-            if ((Search.FindFault(key, tried) ?? GridEdges.Describe(tuning, key, runs[0].Keys)) is { } advice)
-                yield return advice;
+            if (Search.FindFault(key, tried) is { } fault)
+                yield return fault;
+            else if (GridEdges.FindEdge(tuning, key, runs[0].Keys) is not null)
+                yield return $"the best {key} is at an end of its list; try values beyond it.";
         }
 
         if (tuning.Unranked is { } unit)

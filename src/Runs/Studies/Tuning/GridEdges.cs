@@ -7,11 +7,6 @@ internal static class GridEdges
 {
     private const int MaxAdded = 4;
 
-    /// <summary>Returns advice if the chosen value of a key is the largest or the smallest, and going further can help.</summary>
-    /// <param name="keys">The keys of the arm's experiment, which select the kinds of its sections.</param>
-    public static string? Describe(TuningResult tuning, string key, IReadOnlyDictionary<string, string> keys) =>
-        FindEdge(tuning, key, keys) is null ? null : $"the best {key} is at an end of its list; try values beyond it.";
-
     /// <summary>Returns the learning rates whose chosen value is at an edge.</summary>
     public static IEnumerable<string> ListRatesAtEdge(TuningResult tuning, IReadOnlyDictionary<string, string> keys) =>
         tuning.Chosen.Keys.Where(key => IsLearningRate(key) && FindEdge(tuning, key, keys) is not null);
@@ -41,8 +36,9 @@ internal static class GridEdges
     private static bool IsLearningRate(string key) =>
         key.EndsWith("learning_rate", StringComparison.Ordinal) && key.Split('.') is ["local" or "algorithm", _];
 
-    // Returns the chosen value and its neighbour.
-    private static (double Outer, double Inner)? FindEdge(TuningResult tuning, string key, IReadOnlyDictionary<string, string> keys)
+    /// <summary>Returns the chosen value of a key and its neighbour, if it is at an edge, and going further can help.</summary>
+    /// <param name="keys">The keys of the arm's experiment, which select the kinds of its sections.</param>
+    public static (double Outer, double Inner)? FindEdge(TuningResult tuning, string key, IReadOnlyDictionary<string, string> keys)
     {
         var values = tuning.Tried.Select(tried => Setting.NumberOf(tried.Values[key])).Distinct().Order().ToArray();
         if (values.Length < 2 || values.Contains(null) || Setting.NumberOf(tuning.Chosen[key]) is not { } chosen)
