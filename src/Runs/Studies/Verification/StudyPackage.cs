@@ -89,7 +89,7 @@ internal static class StudyPackage
     }
 
     /// <summary>Returns the path that an input file has within a package.</summary>
-    public static string LocateInput(string file) => $"{InputFiles}/{StudiedRun.HashOf(file)}";
+    public static string LocateInput(string file) => $"{InputFiles}/{FileHashes.Compute(file).Sha256}";
 
     // Copies one input to all runs that read it. Returns the fault if it is neither in the package nor next to it.
     private static string? Restore(string name, string hash, IEnumerable<string> targets, string folder, string path)
@@ -162,21 +162,15 @@ internal static class StudyPackage
         foreach (var input in files.Order(StringComparer.Ordinal))
         {
             var name = Path.GetRelativePath(run.Inputs, input).Replace('\\', '/');
-            hashes[name] = selected.Contains(name)
-                ? AddInput(zip, input, packed)
-                : manifest.Inputs?.Files.GetValueOrDefault(name) ?? FileHashes.Compute(input).Sha256;
+            var isPacked = selected.Contains(name);
+            hashes[name] = (isPacked ? null : manifest.Inputs?.Files.GetValueOrDefault(name)) ?? FileHashes.Compute(input).Sha256;
+
+            // Once, however many runs read it.
+            if (isPacked && packed.TryAdd(hashes[name], input))
+                Add(zip, $"{InputFiles}/{hashes[name]}", input);
         }
 
         return hashes;
-    }
-
-    // Once, however many runs read it.
-    private static string AddInput(ZipArchive zip, string path, Dictionary<string, string> packed)
-    {
-        var hash = StudiedRun.HashOf(path);
-        if (packed.TryAdd(hash, path))
-            Add(zip, $"{InputFiles}/{hash}", path);
-        return hash;
     }
 
     private static void Add(ZipArchive zip, string name, string path)

@@ -181,7 +181,7 @@ public sealed class StudyReuseTests : IDisposable
         [
             .. from arm in StudyFile.Read(_folder[name])!.Arms
                from file in Directory.GetFiles(Path.Combine(_folder[name], arm.Runs[0].Folder), "*.npz").Order()
-               select $"{arm.Name} {Path.GetFileName(file)} {StudiedRun.HashOf(file)}",
+               select $"{arm.Name} {Path.GetFileName(file)} {FileHashes.Compute(file).Sha256}",
         ];
     }
 

@@ -43,7 +43,7 @@ public sealed class StudyPackageTests : IDisposable
         StudyPackage.Unpack(_folder["study.zip"], _folder["into"]);
         _folder.Write(file, "changed");
 
-        Assert.All(["1", "2"], run => Assert.Equal(hash, StudiedRun.HashOf(_folder[$"into/a/{run}/inputs/{stored}"])));
+        Assert.All(["1", "2"], run => Assert.Equal(hash, FileHashes.Compute(_folder[$"into/a/{run}/inputs/{stored}"]).Sha256));
         Assert.Contains(
             $"{original} is not what the study read", Assert.Throws<InputException>(() => StudyPackage.Unpack(_folder["study.zip"], _folder["again"])).Message);
     }
