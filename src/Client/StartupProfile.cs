@@ -28,7 +28,7 @@ internal static class StartupProfile
             ProfileOptimization.StartProfile(Path.GetFileName(own));
             AppDomain.CurrentDomain.ProcessExit += (_, _) => IgnoreFileErrors(() => Save(own, profile));
         });
-        IgnoreFileErrors(() => DeleteIfPresent(own));
+        IgnoreFileErrors(() => File.Delete(own));
     }
 
     private static void Save(string own, string profile)
@@ -46,12 +46,6 @@ internal static class StartupProfile
             return Path.Combine(cache, "starling", "startup");
         var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         return Path.IsPathFullyQualified(home) ? Path.Combine(home, ".cache", "starling", "startup") : null;
-    }
-
-    private static void DeleteIfPresent(string path)
-    {
-        if (File.Exists(path))
-            File.Delete(path);
     }
 
     private static void IgnoreFileErrors(Action action)

@@ -40,8 +40,6 @@ internal sealed class PageCommand(Terminal terminal)
         address.WriteTokenFile(terminal.Out);
         terminal.Out.WriteLine("Press Ctrl-C to stop the dashboard.");
         await terminal.Out.FlushAsync(CancellationToken.None);
-        var over = new TaskCompletionSource();
-        await using var registration = cancellation.Register(over.SetResult);
-        await over.Task;
+        await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

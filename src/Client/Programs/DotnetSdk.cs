@@ -54,11 +54,8 @@ internal sealed partial record DotnetSdk(string Host, string Folder)
                 ["DOTNET_gcServer"] = "0",
             },
         };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output + errors.Result);
+        var result = Process.RunAndCaptureText(start);
+        return (result.ExitStatus.ExitCode, result.StandardOutput + result.StandardError);
     }
 
     [GeneratedRegex(@"^(?<version>(?:1[1-9]|[2-9][0-9])\.\S+) \[(?<root>.*)\]", RegexOptions.Multiline)]

@@ -31,15 +31,13 @@ internal sealed class ProgramBuild(string source)
         }
 
         string[] inputs = [source, project, Path.Combine(_tool, "starling.dll")];
-        if (inputs.All(file => File.GetLastWriteTimeUtc(file) < WrittenAt(assembly)))
+        if (inputs.All(file => File.GetLastWriteTimeUtc(file) < File.GetLastWriteTimeUtc(assembly)))
             return assembly;
         log.WriteLine($"starling: building {Path.GetFileName(source)}");
         Build(project, assembly, hasPackages: packages.Length > 0);
         File.SetLastWriteTimeUtc(assembly, TimeProvider.System.GetUtcNow().UtcDateTime);
         return assembly;
     }
-
-    private static DateTime WrittenAt(string file) => File.Exists(file) ? File.GetLastWriteTimeUtc(file) : DateTime.MinValue;
 
     private static string Root()
     {
