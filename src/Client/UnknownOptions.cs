@@ -8,10 +8,7 @@ internal static class UnknownOptions
     /// <summary>Returns one error message for each unknown option.</summary>
     public static string[] Describe(ParseResult parsed)
     {
-        var command = parsed.CommandResult.Command;
-
-        // Hidden commands accept anything, and only name their successors.
-        if (command.Hidden || command.Subcommands.Count > 0)
+        if (parsed.CommandResult.Command.Subcommands.Count > 0)
             return [];
         var escaped = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Select(token => token.Value);
         var positional = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
