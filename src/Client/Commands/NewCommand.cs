@@ -18,9 +18,12 @@ internal static class NewCommand
         {
             file,
         }.Does((parsed, _) => Task.FromResult(WriteExperiment(parsed.GetValue(file)!, terminal)));
+        var task = CreatePythonCommand(
+            terminal, "task", "a PyTorch task with its own training loop", () => Template.Read("task.yaml"),
+            "starling new task shapes", "starling run shapes.py shapes.yaml");
         return new Command("new", "Create an experiment file, a PyTorch task or a plug-in from a template.")
         {
-            experiment, CreateTaskCommand(terminal), CreateAlgorithmCommand(terminal),
+            experiment, task, CreateAlgorithmCommand(terminal),
             CreateClassCommand(terminal, "gossip", "a decentralised algorithm", "algorithm: { name: TITLE }\ntopology: { kind: ring }"),
             CreateClassCommand(terminal, "topology", "a communication graph", "algorithm: { name: dfedavg }\ntopology: { kind: TITLE }"),
             CreateClassCommand(
@@ -57,38 +60,21 @@ internal static class NewCommand
             : WriteAlgorithm(parsed.GetValue(name)!, terminal)));
     }
 
-    private static Command CreateTaskCommand(Terminal terminal)
-    {
-        var name = new Argument<string>("name")
-        {
-            Description = "Name of the files, without .py: a-z, 0-9 and _.",
-            DefaultValueFactory = _ => "my_task",
-        };
-        return new ExampleCommand(
-            "task",
-            "Create a PyTorch task with its own training loop, NAME.py, and an experiment file NAME.yaml that uses it.",
-            "starling new task shapes",
-            "starling run shapes.py shapes.yaml")
-        {
-            name,
-        }.Does((parsed, _) => Task.FromResult(WritePython(parsed.GetValue(name)!, "task", Template.Read("task.yaml"), terminal)));
-    }
+    private static Command CreateClassCommand(Terminal terminal, string kind, string subject, string sections) => CreatePythonCommand(
+        terminal, kind, $"{subject} in Python", () => $"{Template.Read("component.yaml")}{sections}\n", $"starling new {kind} my_{kind}");
 
-    private static Command CreateClassCommand(Terminal terminal, string kind, string subject, string sections)
+    private static Command CreatePythonCommand(
+        Terminal terminal, string kind, string subject, Func<string> readExperiment, params string[] examples)
     {
         var name = new Argument<string>("name")
         {
             Description = "Name of the files, without .py: a-z, 0-9 and _.",
             DefaultValueFactory = _ => $"my_{kind}",
         };
-        return new ExampleCommand(
-            kind,
-            $"Create {subject} in Python, NAME.py, and an experiment file NAME.yaml that uses it.",
-            $"starling new {kind} my_{kind}")
+        return new ExampleCommand(kind, $"Create {subject}, NAME.py, and an experiment file NAME.yaml that uses it.", examples)
         {
             name,
-        }.Does((parsed, _) =>
-            Task.FromResult(WritePython(parsed.GetValue(name)!, kind, $"{Template.Read("component.yaml")}{sections}\n", terminal)));
+        }.Does((parsed, _) => Task.FromResult(WritePython(parsed.GetValue(name)!, kind, readExperiment(), terminal)));
     }
 
     private static string ParseModuleName(string name)
