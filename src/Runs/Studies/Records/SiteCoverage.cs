@@ -16,15 +16,4 @@ internal static class SiteCoverage
         var counts = run.ValuesOf(SiteRounds.CountColumn);
         return SiteRounds.SelectMost([.. points], point => counts[point.Round - 1] ?? 0);
     }
-
-    /// <summary>Returns the values of a column that can be compared.</summary>
-    /// <param name="columns">The names of the run's evaluation columns.</param>
-    /// <param name="readColumn">Returns a column's value in each round.</param>
-    public static double[] SelectComplete(Measure measure, IEnumerable<string> columns, Func<string, double?[]> readColumn)
-    {
-        var isFromSites = IsFromSites(measure, SiteRounds.HasTestSet(columns));
-        var rounds = readColumn(measure.Column).Zip(readColumn(SiteRounds.CountColumn), (value, sites) => (Value: value, Sites: sites));
-        var evaluated = rounds.Where(round => round.Value is not null).ToArray();
-        return [.. SiteRounds.SelectMost(evaluated, round => isFromSites ? round.Sites ?? 0 : 0).Select(round => round.Value!.Value)];
-    }
 }
