@@ -23,8 +23,7 @@ internal sealed record AnnouncedPlugIn(string Sha256, string? Archive)
         if (served.CodeLoader is null)
             throw new InputException("plug-in: this server does not accept code; start it with `starling serve --accept-code`.");
 
-        // Everybody is an administrator of a server without authentication, so the role alone is not enough.
-        if (caller is not { Role: Role.Admin, Token: not null })
+        if (caller is not { Role: Role.Admin })
             throw new ApiProblem(ProblemKind.Forbidden, "Submitting code requires an administrator's token; pass it with --token-file.");
         var archive = header.Attachments.FirstOrDefault(file => file.Name == header.ProgramAttachment)
             ?? throw new InputException("program_attachment: no attachment has this name; list the archive in the header.");

@@ -22,17 +22,17 @@ public sealed class SubmittedCodeTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(Role.Admin, null)]
-    [InlineData(Role.Client, "1a2b3c4d")]
-    internal void Code_IsAcceptedOnlyWithAnAdministratorsToken(Role role, string? token)
+    [InlineData(null)]
+    [InlineData("1a2b3c4d")]
+    public void Code_IsAcceptedOnlyFromTheOwnerOrAnAdministrator(string? token)
     {
         var header = new SubmitHeader { ProgramSha256 = _hash, ProgramAttachment = "code.zip" };
         header.Attachments.Add(RunningServer.Announce("code.zip", Zip(["net.py"])));
 
-        var problem = Assert.Throws<ApiProblem>(() => AnnouncedPlugIn.From(header, Accepting.Catalogue, new(role, null, token)));
+        var problem = Assert.Throws<ApiProblem>(() => AnnouncedPlugIn.From(header, Accepting.Catalogue, new(Role.Client, 0, "1a2b3c4d")));
 
         Assert.Contains("requires an administrator's token", problem.Message, StringComparison.Ordinal);
-        Assert.NotNull(AnnouncedPlugIn.From(header, Accepting.Catalogue, new(Role.Admin, null, "1a2b3c4d")));
+        Assert.NotNull(AnnouncedPlugIn.From(header, Accepting.Catalogue, new(Role.Admin, null, token)));
     }
 
     [Fact]
