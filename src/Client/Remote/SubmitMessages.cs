@@ -17,7 +17,7 @@ internal static class SubmitMessages
     public static IEnumerable<SubmitRequest> Create(ResolvedFile file, GetPlugInResponse server)
     {
         var program = file.NeedsProgram || IsWelcome(file.Program, server) ? file.Program : null;
-        var header = new SubmitHeader { Experiment = file.Text, ProgramSha256 = program?.CodeHash ?? "" };
+        var header = new SubmitHeader { Experiment = file.Text, ProgramSha256 = program?.CodeHash ?? "", Version = BuildIdentity.Version };
         if (file.NeedsProgram)
             header.OpenedFiles.Add(ListImportHashes(program));
         header.ModuleFindings.Add(file.ModuleFindings);

@@ -198,6 +198,7 @@ internal sealed class ExperimentsService(
             all[^1].Assemblies = ProtoMapping.ReadAssemblies(message.Header);
             all[^1].Trial = ProtoMapping.ReadTrial(message.Header.Trial);
             all[^1].SamplesHash = message.Header.SamplesSha256;
+            all[^1].LacksVersion = message.Header.Version == "";
         }
         else if (all.Count == 0)
         {

@@ -104,6 +104,8 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         // A module that comes as a graph has nothing to do with the server's plug-in.
         if (files.PlugIn is null && experiment.Catalogue.Program is not null && !PlugInUse.IsNeeded(experiment))
             experiment = Parse(files, Catalogue.BuiltIn);
+        if (files.LacksVersion)
+            experiment = StoredExperiments.RepeatSubmitted(experiment, files.Text, files.Folder);
         experiment = experiment with { Catalogue = experiment.Catalogue with { GraphWorkers = served.GraphWorkers } };
         if (StoredCode.FindModule(experiment) is not null && served.CodeLoader is null)
             throw new InputException("model.kind: a TorchScript module is code; start the server with --accept-code.");

@@ -43,6 +43,36 @@ public sealed class SubmissionsTests : IDisposable
         Assert.Empty(silo.Store.All());
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task ATextThatAnEarlierReleaseWrote_KeepsTheValuesThatItOmits(bool lacksVersion, bool isUnbiased)
+    {
+        // This is how 0.4 writes `unbiased: false`.
+        const string Text = """
+            rounds: 1
+            data: { source: digits, clients: 2 }
+            model: { kind: linear }
+            local: { steps: 1, batch_size: 8, learning_rate: 0.1, clip_norm: null }
+            algorithm: { name: fedavg }
+            compression: { up: { kind: rand_k, fraction: 0.5, error_feedback: false } }
+            federation: { max_update_norm: null }
+            output: { checkpoint_seconds: 2 }
+            """;
+        await using var silo = await TestSilo.Start(_folder.Path);
+        using var submissions = new Submissions(
+            silo.Resources, RunningServer.Options(_folder.Path), new(_folder.Path, TimeProvider.System), silo.Grains, TimeProvider.System,
+            NullLogger<Submissions>.Instance);
+        using var files = submissions.Begin(Text, []);
+        files.LacksVersion = lacksVersion;
+
+        var id = await submissions.Complete(files, CancellationToken.None);
+
+        var local = ExperimentFile.Parse(Text, "a.yaml", [$"compression.up.unbiased={(isUnbiased ? "true" : "false")}"]);
+        Assert.Equal(ExperimentPhase.Complete, (await silo.End(id)).Phase);
+        Assert.Equal(local.Compression.Up.Options["unbiased"], (await silo.LoadAsync(id)).Setup.Experiment.Compression.Up.Options["unbiased"]);
+    }
+
     private sealed class Order(IRecordStore rows) : ForwardingRows(rows)
     {
         public List<RecordKey> TooEarly { get; } = [];
