@@ -1,7 +1,7 @@
 namespace Starling.Server.Silos;
 
 /// <summary>
-/// The folders in which a silo assembles the files of a run. They are in its data directory, because a container's temporary directory is
+/// The folders in which a silo receives or assembles files. They are in its data directory, because a container's temporary directory is
 /// in memory, and the models of all nodes may take gigabytes.
 /// </summary>
 internal sealed class RunFolders

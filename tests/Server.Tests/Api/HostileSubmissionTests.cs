@@ -143,7 +143,7 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
         Assert.Contains(why, error.Status.Detail);
         Assert.Equal(code, error.StatusCode);
         Assert.Empty(list.Experiments);
-        var incoming = Path.Combine(server.Folder, ".starling", "incoming");
+        var incoming = Path.Combine(server.Folder, ".starling", "publishing");
         Assert.Empty(Directory.Exists(incoming) ? Directory.GetFileSystemEntries(incoming) : []);
         return error.Status.Detail;
     }
