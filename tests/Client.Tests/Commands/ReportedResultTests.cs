@@ -108,6 +108,18 @@ public sealed class ReportedResultTests : IDisposable
         Assert.Matches("spectral gap +0.051 +0.06[23]", output + error);
     }
 
+    [Fact]
+    public async Task Compare_PrintsJson_AlsoIfNoRunHasACurve()
+    {
+        await Captured.RunAsync("run", Write("a", "fedavg"), "--set", "local.learning_rate=3e38", "--out", _folder["out"]);
+        var run = Directory.GetDirectories(_folder["out/a"]).Single();
+
+        var (_, output, _) = await Captured.RunAsync("compare", run, "--json", "--out", _folder["compared"]);
+
+        using var document = System.Text.Json.JsonDocument.Parse(output);
+        Assert.Contains("diverged", output);
+    }
+
     private string Write(string name, string algorithm, string keys = "") =>
         _folder.Write($"{name}.yaml", $"{Common}algorithm: {{ name: {algorithm} }}\n{keys}");
 
