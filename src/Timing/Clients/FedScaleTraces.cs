@@ -50,7 +50,7 @@ internal static class FedScaleTraces
 
     private static Dictionary<object, object?>[] Deal(string path, Population clients, Purpose purpose)
     {
-        if (PickleReader.Read(path) is not Dictionary<object, object?> { Count: > 0 } all || all.Keys.Any(key => key is not IConvertible))
+        if (PickleReader.Read(path) is not Dictionary<object, object?> { Count: > 0 } all || !all.Keys.All(IsNumber))
             throw new InputException($"{path}: this is not a FedScale trace; expected a dictionary of clients.");
         var entries = all.OrderBy(pair => Convert.ToInt64(pair.Key, CultureInfo.InvariantCulture)).Select(pair => pair.Value).ToArray();
         var order = clients.Key.Stream(purpose).NextPermutation(entries.Length);
@@ -67,9 +67,12 @@ internal static class FedScaleTraces
     };
 
     private static double[] Numbers(string path, Dictionary<object, object?> entry, string name) =>
-        PickledArray.ListItems(Value(path, entry, name)) is { } list && list.All(value => value is null or IConvertible)
+        PickledArray.ListItems(Value(path, entry, name)) is { } list && list.All(value => value is null || IsNumber(value))
         ? [.. list.Select(value => Convert.ToDouble(value, CultureInfo.InvariantCulture))]
         : throw new InputException($"{path}: '{name}' of a client is not a list.");
+
+    private static bool IsNumber(object value) =>
+        value is string text ? long.TryParse(text, CultureInfo.InvariantCulture, out _) : value is IConvertible;
 
     private static object? Value(string path, Dictionary<object, object?> entry, string name) => entry.TryGetValue(name, out var value)
         ? value

@@ -51,6 +51,9 @@ internal sealed class DataInspection
     /// <summary>Says which feature needs normalisation, or null.</summary>
     public string? ExtremeValues { get; }
 
+    /// <summary>Whether every test sample is a copy of a training sample.</summary>
+    public bool TrainsOnTestSet { get; private set; }
+
     /// <summary>The share of the test samples whose class has no training sample.</summary>
     public double UntrainedShare { get; private set; }
 
@@ -125,6 +128,7 @@ internal sealed class DataInspection
         if (_data.Test is not { Count: > 0 } test)
             return null;
         var repeated = CopiedRows.CountLeaked(Train, Enumerable.Range(0, Train.Count), test, Enumerable.Range(0, test.Count));
+        TrainsOnTestSet = repeated == test.Count;
         if (repeated == 0)
             return null;
         return $"data: {FormatShare(repeated, test.Count)} are also training samples, so the test metrics may be too good. Remove "

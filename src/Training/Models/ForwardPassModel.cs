@@ -5,15 +5,16 @@ namespace Starling.Training.Models;
 /// <summary>A user's model that is a function of its parameters, and has no evaluation mode.</summary>
 internal static class ForwardPassModel
 {
-    private const string RandomFinding =
-        "model: the forward pass draws random numbers, as dropout does. It also does so during evaluation, so the reported metrics are "
-        + "not those of the trained model, and the seed does not control them. Define the model with TorchModule.CreateKind instead.";
+    private const string RandomFault =
+        "model: the forward pass draws random numbers, as dropout does. It also does so during evaluation, so the reported metrics would "
+        + "not be those of the trained model. Define the model with TorchModule.CreateKind instead.";
 
     public static Architecture Create(ModelTask task, ParameterLayout layout, IReadOnlyList<InitialValues> initial, ForwardPass forward)
     {
         if (!IsRandom(task.Input, layout, RunForward))
             return task.ByTorch(layout, initial, device => TorchModel.From(layout, RunForward, device));
-        return task.ByTorch(layout, initial, device => TorchModel.From(layout, RunExclusively, device)) with { Findings = [RandomFinding] };
+        task.Context.Reject(RandomFault);
+        return task.ByTorch(layout, initial, device => TorchModel.From(layout, RunExclusively, device));
 
         Tensor RunExclusively(Tensor rows, IReadOnlyList<Tensor> parameters) =>
             TorchGenerator.RunExclusively(() => RunForward(rows, parameters));

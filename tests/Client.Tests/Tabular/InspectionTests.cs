@@ -22,6 +22,18 @@ public sealed class InspectionTests : TableWorkspace
     }
 
     [Fact]
+    public void ATestFileThatIsTrainedOn_IsRejected()
+    {
+        WriteTable("x,label", 200, i => $"{Draw(i)},{i % 2}");
+        WriteTable("x,label", 50, i => $"{Draw(i)},{i % 2}", "test.csv");
+
+        var fault = Assert.Throws<InputException>(() => Load("clients: 2, test_path: test.csv"));
+
+        Assert.Contains("all its samples are also training samples", fault.Message);
+        Assert.Empty(Load("clients: 2").Data.Notes);
+    }
+
+    [Fact]
     public void ASoundTable_HasNoNote()
     {
         WriteTable("x,weekday,stage,label", 200, i => $"{Draw(i)},{i % 7},{(int)(20 * Draw(i + 500))},{i % 3}");

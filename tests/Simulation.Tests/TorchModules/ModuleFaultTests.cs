@@ -35,7 +35,6 @@ public sealed class ModuleFaultTests : IDisposable
         ["draws random numbers during evaluation"] = CreateKind(() => CreateLinear(y => F.dropout(y, 0.5))),
         ["mixes the samples of a batch"] = CreateKind(() => CreateLinear(y => y.cumsum(0))),
         ["different outputs when a pass is repeated"] = CreateKind(() => CreateLinear(y => y.Plus(++_calls))),
-        ["Define the model with TorchModule.CreateKind"] = CreateFunction((x, p) => F.dropout(F.linear(x, p[0], p[1]), 0.5)),
     };
 
     private static readonly Dictionary<string, ModelKind> _failing = new()
@@ -75,6 +74,14 @@ public sealed class ModuleFaultTests : IDisposable
     [MemberData(nameof(Misleading))]
     public void AModelWithMisleadingMetrics_RecordsAFinding(string expected) =>
         Assert.Single(Parse(_misleading[expected], _folder, "rounds=1").Run().Observations, text => text.Contains(expected));
+
+    [Fact]
+    public void AFunctionWithDropout_IsRejected()
+    {
+        var kind = CreateFunction((x, p) => F.dropout(F.linear(x, p[0], p[1]), 0.5));
+
+        Assert.Contains("TorchModule.CreateKind", Assert.Throws<InputException>(() => Parse(kind, _folder).Run()).Message);
+    }
 
     [Fact]
     public void CorrectModels_HaveNoFinding() => Assert.All(

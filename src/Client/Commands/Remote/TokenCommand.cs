@@ -5,6 +5,8 @@ namespace Starling.Client.Commands.Remote;
 /// <summary><c>starling token</c>: who may use a server.</summary>
 internal sealed class TokenCommand(Terminal terminal)
 {
+    private const int MaxDays = 36_500;
+
     private readonly StorageOptions _storage = new();
 
     // A string, so that other commands do not load the server's assembly for it.
@@ -55,6 +57,8 @@ internal sealed class TokenCommand(Terminal terminal)
 
     private Task CreateAsync(ParseResult parsed, CancellationToken cancellation)
     {
+        if (parsed.GetValue(_expires) is not (null or (> 0 and <= MaxDays)))
+            throw new InputException($"--expires: expected more than 0 and at most {MaxDays} days; omit it for a token that never expires.");
         var role = Enum.Parse<Role>(parsed.GetValue(_role)!, ignoreCase: true);
         var token = Tokens(parsed).Create(role, parsed.GetValue(_client), parsed.GetValue(_expires), parsed.GetValue(_name));
 

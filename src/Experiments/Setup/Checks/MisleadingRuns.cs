@@ -11,7 +11,7 @@ internal static class MisleadingRuns
         string?[] faults =
         [
             CheckClasses(setup), CheckModel(setup), CheckOptimizer(setup), CheckAttack(setup), CheckAggregation(setup),
-            CheckParticipants(setup), CheckNodeNames(setup), CheckGradientNorm(setup),
+            CheckParticipants(setup), CheckNodeNames(setup), CheckGradientNorm(setup), CheckTestSet(setup),
         ];
         setup.Experiment.Origin.Reject([.. faults.OfType<string>().Select(fault => $"{fault}.")]);
     }
@@ -20,6 +20,12 @@ internal static class MisleadingRuns
         setup is { Data.Inspection.OnlyClass: { } name, Experiment: { HasAccuracy: true, Data.ExternalClients: 0 } }
         && setup.Architecture.Module is not { HasOwnLoss: true }
             ? $"data: there is only one class, {name}, in the training samples, so there is nothing to learn; check the labels"
+            : null;
+
+    private static string? CheckTestSet(RunSetup setup) =>
+        setup.Data.Inspection is { TrainsOnTestSet: true } && setup.Experiment.Data.Options["test_path"] is not null
+            ? "data.test_path: all its samples are also training samples, so the test metrics would be too good; remove them from "
+                + "data.path, or remove this key to hold samples out"
             : null;
 
     private static string? CheckModel(RunSetup setup)

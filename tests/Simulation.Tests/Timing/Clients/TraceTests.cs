@@ -22,6 +22,16 @@ public sealed class TraceTests : IDisposable
     }
 
     [NumPyFact]
+    public void AnotherDictionary_IsNoFedScaleTrace()
+    {
+        NumPy.Run(_folder.Path, "import pickle; pickle.dump({'phone': {'computation': 10.0}}, open('a', 'wb'))");
+
+        var fault = Assert.Throws<InputException>(() => DeviceTimes.Kinds.Named("trace").Create(new(("path", _folder["a"]), ("format", "fedscale")), _clients));
+
+        Assert.Contains("this is not a FedScale trace", fault.Message);
+    }
+
+    [NumPyFact]
     public void FedScaleBehaviours_RepeatAfterTheirLastInstant()
     {
         NumPy.Run(_folder.Path, "import pickle; pickle.dump({1: {'active': [0, 50], 'inactive': [10], 'finish_time': 100}}, open('b', 'wb'))");
