@@ -70,7 +70,7 @@ public sealed class SubmissionsTests : IDisposable
 
         var local = ExperimentFile.Parse(Text, "a.yaml", [$"compression.up.unbiased={(isUnbiased ? "true" : "false")}"]);
         Assert.Equal(ExperimentPhase.Complete, (await silo.End(id)).Phase);
-        Assert.Equal(local.Compression.Up.Options["unbiased"], (await silo.LoadAsync(id)).Setup.Experiment.Compression.Up.Options["unbiased"]);
+        Assert.Equal(local.Compression.Up.Options["unbiased"], (await silo.Resources.LoadAsync(id)).Setup.Experiment.Compression.Up.Options["unbiased"]);
     }
 
     private sealed class Order(IRecordStore rows) : ForwardingRows(rows)

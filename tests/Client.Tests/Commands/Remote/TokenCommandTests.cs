@@ -30,6 +30,8 @@ public sealed class TokenCommandTests(ServedFolder served) : IClassFixture<Serve
     [InlineData("create", "--role", "admin", "--client", "1")]
     [InlineData("create", "--role", "king")]
     [InlineData("create")]
+    [InlineData("create", "--role", "admin", "--expires", "1e9")]
+    [InlineData("create", "--role", "admin", "--expires", "-1")]
     [InlineData("create", "--role", "metrics", "--client", "1")]
     [InlineData("revoke", "00000000")]
     [InlineData("list", "--database", "Host=127.0.0.1;Port=1;Username=starling")]

@@ -11,6 +11,12 @@ public sealed class SetupKeysTests
     [InlineData("model:\n  cpu_backend: native\n", "model:\n  cpu_backend: python\n", "")]
     [InlineData("model:\n  scale: 1E-08\n", "model:\n  scale: 1.0E-08\n", "")]
     [InlineData("data:\n  normalise: true\n", "data:\n  normalise:\n    mean: [1]\nfitted: { data.normalise: \"true\" }\n", "")]
+    [InlineData(
+        "data:\n  normalise:\n    targets: auto\n",
+        "data:\n  normalise:\n    mean: [1]\n    targets: [6, 4]\nfitted: { data.normalise: \"true\", data.normalise.targets: auto }\n", "")]
+    [InlineData(
+        "data:\n  normalise:\n    targets: [0, 1]\n",
+        "data:\n  normalise:\n    mean: [1]\n    targets: [0, 1]\nfitted: { data.normalise: \"true\" }\n", "")]
     public void ListDiffering_NamesTheKeysOfDataAndModel(string expected, string actual, string keys) =>
         Assert.Equal(keys, string.Join(' ', SetupKeys.ListDiffering(expected, actual)));
 }
