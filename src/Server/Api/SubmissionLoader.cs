@@ -105,7 +105,7 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         if (files.PlugIn is null && experiment.Catalogue.Program is not null && !PlugInUse.IsNeeded(experiment))
             experiment = Parse(files, Catalogue.BuiltIn);
         if (files.LacksVersion)
-            experiment = StoredExperiments.RepeatSubmitted(experiment, files.Text, files.Folder);
+            experiment = KeepEarlierDefaults(experiment, files);
         experiment = experiment with { Catalogue = experiment.Catalogue with { GraphWorkers = served.GraphWorkers } };
         if (StoredCode.FindModule(experiment) is not null && served.CodeLoader is null)
             throw new InputException("model.kind: a TorchScript module is code; start the server with --accept-code.");
@@ -132,6 +132,17 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         if (files.PlugIn is null && setup.File.Program is { } program)
             notes.Add($"The submission names no plug-in, so it uses the server's plug-in {OtherProgramException.Describe(program)}.");
         return new(setup, resolved, notes, hasGpuWorkers, isGpuBusy ? null : setup.Kernels.ToString());
+    }
+
+    // A text that an earlier release wrote lacks the values that were its defaults, even if the user has set them.
+    private static Experiment KeepEarlierDefaults(Experiment experiment, IncomingFiles files)
+    {
+        var file = ExperimentFile.ParseUnchecked(files.Text);
+        string[] alwaysWritten = ["local.clip_norm", "federation.max_update_norm", "output.checkpoint_seconds"];
+        if (alwaysWritten.Any(key => file.Find(key.Split('.')) is null))
+            return experiment;
+        var stored = ExperimentFile.ParseSubmitted(files.Text, files.Folder, RunOrigin.New.AsStored(), experiment.Catalogue);
+        return StoredExperiments.Repeat(experiment, stored, file);
     }
 
     // The experiment may have come with a Python plug-in that it does not use.

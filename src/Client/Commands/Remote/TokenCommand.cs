@@ -58,7 +58,7 @@ internal sealed class TokenCommand(Terminal terminal)
     private Task CreateAsync(ParseResult parsed, CancellationToken cancellation)
     {
         if (parsed.GetValue(_expires) is not (null or (> 0 and <= MaxDays)))
-            throw new InputException($"--expires: expected more than 0 and at most {MaxDays} days; omit it for a token that never expires.");
+            throw new InputException($"--expires: expected more than 0 and at most {MaxDays} days; omit it for no expiry.");
         var role = Enum.Parse<Role>(parsed.GetValue(_role)!, ignoreCase: true);
         var token = Tokens(parsed).Create(role, parsed.GetValue(_client), parsed.GetValue(_expires), parsed.GetValue(_name));
 
