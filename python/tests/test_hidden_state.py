@@ -183,7 +183,7 @@ def test_the_check_of_training_calls_names_the_variable(kind):
     advance(holder, kind)
     assert watch.find_changes(before) == ["SimpleNamespace.held"]
 
-    assert (restore is not None) == (kind in RESTORABLE)
+    assert (restore is not None) == (kind not in ITERATORS)
     for _ in range(2 if restore else 0):
         restore()
         assert advance(holder, kind) == first

@@ -12,11 +12,10 @@ import torch
 from torch import nn
 
 from .._common import project_paths, seeds, tensors
-from .._data.task_data import TaskData
+from .._data.task_data import SET_BY_DATA, TaskData
 from .._plugin.plugin_loader import Program, create_module
 from .._reflection import options
 from .._task.task_network import base_hash, create_task_module, untrained_hashes
-from .._worker.saved_check import SET_BY_DATA
 from ..task import Task
 from . import scale_hooks
 

@@ -9,19 +9,19 @@ from torch import nn
 from torch.nn.modules.batchnorm import _NormBase
 
 from .task_hooks import record_called_layers
-from .task_loader import Loader
 from .task_network import TaskNetwork
 
 
 @contextmanager
-def check_copies(network: TaskNetwork, loader: Loader, faults: List[str]) -> Iterator[None]:
+def check_copies(network: TaskNetwork, faults: List[str]) -> Iterator[None]:
     """Watch a trial call of `fit`, and add to `faults` what its training would lose."""
     layers = dict(network.module.named_modules())
     norms = {name: layer for name, layer in layers.items() if isinstance(layer, _NormBase) and layer.track_running_stats}
     before = {name: {key: value.clone() for key, value in layer.state_dict().items()} for name, layer in norms.items()}
-    with record_called_layers(layers.values()) as called:
+    with record_called_layers() as called:
         yield
-    if loader.batches_taken and not called and network.memory.vector().equal(network.start):
+    calls_only_others = bool(called) and called.isdisjoint(map(id, layers.values()))
+    if calls_only_others and network.memory.vector().equal(network.start):
         faults.append(
             f"{network.name}.fit neither calls nor changes its argument model; train that module, or end with "
             "model.load_state_dict(other.state_dict())."

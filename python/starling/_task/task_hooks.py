@@ -45,19 +45,15 @@ def record_devices(module: nn.Module) -> Iterator[List[torch.device]]:
 
 
 @contextmanager
-def record_called_layers(layers: Iterable[nn.Module]) -> Iterator[Set[int]]:
-    """Collect the IDs of the layers that are called, but not those of their copies. A TorchScript layer always counts."""
-    by_id = {id(layer): layer for layer in layers}
-    called = {key for key, layer in by_id.items() if isinstance(layer, torch.jit.ScriptModule)}
-    observed = set(by_id) - called
+def record_called_layers() -> Iterator[Set[int]]:
+    """Collect the IDs of all modules that are called and have trainable parameters. Those within a TorchScript module are not seen."""
+    called: Set[int] = set()
 
     def record(layer: nn.Module, arguments: Any) -> None:
-        if id(layer) in observed:
+        if any(parameter.requires_grad for parameter in layer.parameters()):
             called.add(id(layer))
 
-    with ExitStack() as hooks:
-        for key in observed:
-            hooks.enter_context(by_id[key].register_forward_pre_hook(record))
+    with nn.modules.module.register_module_forward_pre_hook(record):
         yield called
 
 

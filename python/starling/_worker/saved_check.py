@@ -6,7 +6,7 @@ from typing import List, Union
 
 from torch import Tensor, nn
 
-from .._data.task_data import references
+from .._data.task_data import SET_BY_DATA, references
 from .._model.network import Network
 from .._protocol import notes
 from .._protocol.calls import engine_call
@@ -15,9 +15,6 @@ from .._task.task_evaluation import OUTPUT_COLUMNS, TaskEvaluation, list_metrics
 from .._task.task_network import TaskNetwork
 from ..task import Step
 from .model_calls import Worker
-
-SET_BY_DATA = "which the task's `data` sets"
-"""The part of a run's finding by which `Run.model` knows that it must call `data`."""
 
 # The largest model, in bytes, of which a second copy is created: in any case, and if one of its variables has changed.
 _MAX_BYTES = 1 << 28

@@ -130,7 +130,7 @@ public sealed class StarlingServer : IAsyncDisposable
 
         try
         {
-            return new(Path.Combine(directory, "server.lock"), FileMode.Create, FileAccess.ReadWrite, FileShare.None);
+            return new(Path.Combine(directory, "server.lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
