@@ -78,11 +78,14 @@ def runs(tmp_path_factory):
     folder = tmp_path_factory.mktemp("native_tasks")
     (folder / "native_tasks.py").write_text(TASKS)
     batches = {"steps": 3, "batch_size": 4, "learning_rate": 0.1}
+    epochs = {"epochs": 2, "batch_size": 6, "learning_rate": 0.1}
     return folder, run_all(folder, "native_tasks.py", {
         "points": experiment("Points"),
         "one_worker": experiment("Augmented", "fedsam", local=batches),
         "two_workers": experiment("Augmented", "fedsam", local=batches, parallelism=2),
         "shorter": experiment("Augmented", "fedsam", rounds=1, local=batches),
+        "epochs": experiment("Augmented", local=epochs),
+        "epochs_in_python": experiment("Augmented", local=epochs, model={"cpu_backend": "python"}),
         "smoothed": experiment("Smoothed"),
         "frozen": experiment("Frozen"),
     })
@@ -115,6 +118,13 @@ def test_a_native_task_trains_and_is_evaluated_as_in_a_plain_loop(runs, monkeypa
     assert run.metrics["test_loss"][-1] == pytest.approx(F.cross_entropy(scores, y).item(), abs=1e-5)
     assert run.metrics["test_accuracy"][-1] == pytest.approx((scores.argmax(1) == y).float().mean().item(), abs=1e-6)
     assert "torch" in run.manifest["kernel_signature"]
+
+
+def test_batches_that_are_read_together_are_those_of_single_steps(runs):
+    native, in_python = runs[1]["epochs"], runs[1]["epochs_in_python"]
+
+    assert [(run.path / "inputs" / "starling-graph.safetensors").exists() for run in (native, in_python)] == [True, False]
+    torch.testing.assert_close(native.state_dict(), in_python.state_dict(), rtol=1e-4, atol=1e-5)
 
 
 def test_random_transforms_give_one_hash_with_two_workers_and_after_resume(runs):

@@ -142,6 +142,7 @@ class ReadAhead:
             if self._can_start(data, values, datasets, seconds):
                 sample_bytes = len(dump_samples(values[:1]))
                 self._queue = SampleQueue(data, self._watches, self._count, sample_bytes, max(_PATIENCE_SECONDS, 100 * seconds))
+                notes.report("loaders")
         except Exception as error:
             self._give_up(explain_failure(error))
         if self._queue is None:

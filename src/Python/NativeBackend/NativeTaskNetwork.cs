@@ -22,7 +22,13 @@ internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, IN
     /// <inheritdoc/>
     public int BatchCapacity => network.BatchCapacity;
 
+    /// <inheritdoc/>
+    public bool ReadsAhead => true;
+
     private INetwork Loaded => _isLoadedInPython ? inPython : network;
+
+    /// <inheritdoc/>
+    public void Expect(IReadOnlyList<SampleReferences> batches) => reader.Expect(batches);
 
     /// <inheritdoc/>
     public void Load(Dataset data, ReadOnlySpan<int> rows)
@@ -31,7 +37,7 @@ internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, IN
         var references = TaskSampleReader.GatherReferences(data, rows);
         if (references.AsSpan().SequenceEqual(_loadedReferences))
             return;
-        var samples = reader.Read(references);
+        var samples = reader.ReadBatch(references, out var start);
         _loadedReferences = references;
         _isLoadedInPython = samples is null;
         if (samples is null)
@@ -40,9 +46,9 @@ internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, IN
             return;
         }
 
-        network.Load(samples, ListRows(samples));
+        network.Load(samples, [.. Enumerable.Range(start, rows.Length)]);
         SeedMasks(references);
-        _haveLabelsMatched = HaveSameLabels(data, rows, samples);
+        _haveLabelsMatched = HaveSameLabels(data, rows, samples, start);
     }
 
     /// <inheritdoc/>
@@ -93,10 +99,10 @@ internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, IN
             return;
         }
 
-        if (into.ForMetrics && data.Classes > 0 && !HaveSameLabels(data, rows, samples))
+        if (into.ForMetrics && data.Classes > 0 && !HaveSameLabels(data, rows, samples, start: 0))
             throw DescribeOtherLabels();
         SeedMasks(references);
-        network.Evaluate(x, samples, ListRows(samples), into, start);
+        network.Evaluate(x, samples, [.. Enumerable.Range(0, rows.Length)], into, start);
         SeedMasks(_loadedReferences);
         for (var i = start; i < start + rows.Length; i++)
         {
@@ -105,14 +111,12 @@ internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, IN
         }
     }
 
-    private static int[] ListRows(Dataset samples) => [.. Enumerable.Range(0, samples.Count)];
-
     // The engine's labels come from the task's `labels`, which may name coarser classes for the partition alone.
-    private static bool HaveSameLabels(Dataset data, ReadOnlySpan<int> rows, Dataset samples)
+    private static bool HaveSameLabels(Dataset data, ReadOnlySpan<int> rows, Dataset samples, int start)
     {
         for (var i = 0; i < rows.Length; i++)
         {
-            if (data.Classes == 0 || data.Labels[rows[i]] != samples.Labels[i])
+            if (data.Classes == 0 || data.Labels[rows[i]] != samples.Labels[start + i])
                 return false;
         }
 

@@ -16,20 +16,16 @@ internal sealed class UpcomingBatches(IReadOnlyList<SampleReferences> batches)
     /// <param name="samples">The references of the call's samples. An algorithm may use a batch twice, or choose others.</param>
     public void Announce(PythonProcess process, ReadOnlySpan<float> samples)
     {
-        if (_current == batches.Count || !samples.SequenceEqual(Gather(batches[_current])))
+        if (_current == batches.Count || !samples.SequenceEqual(batches[_current].GatherAll()))
             return;
         _current++;
         for (; _announced < Math.Min(batches.Count, _current + Ahead); _announced++)
         {
-            var bytes = MemoryMarshal.AsBytes<float>(Gather(batches[_announced]));
+            // Until it starts loaders, the worker only needs to know that batches can be announced.
+            if (_announced > 0 && !process.HasLoaders)
+                continue;
+            var bytes = MemoryMarshal.AsBytes<float>(batches[_announced].GatherAll());
             process.Defer(WorkerCall.ExpectSamples(Convert.ToBase64String(bytes), _announced == 0));
         }
-    }
-
-    private static float[] Gather(SampleReferences batch)
-    {
-        var references = new float[batch.Count * SampleReferences.Width];
-        batch.Gather([.. Enumerable.Range(0, batch.Count)], references);
-        return references;
     }
 }

@@ -41,6 +41,9 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     /// <summary>The <see cref="Stopwatch"/> timestamp of its last answer.</summary>
     public long LastAnswer { get; private set; }
 
+    /// <summary>Whether it has ever started processes that read a task's samples ahead.</summary>
+    public bool HasLoaders { get; private set; }
+
     public bool IsDisposed => pipe.IsDisposed;
 
     /// <summary>Called before it is killed for not returning from a cancelled call.</summary>
@@ -274,6 +277,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     {
         OnFindings?.Invoke(findings);
         BusyTime -= GpuLoad.ReadWaitingTime(findings);
+        HasLoaders |= findings.EnumerateArray().Any(finding => finding[0].ValueEquals("loaders"));
         GpuVectors?.NoticeFailure(findings);
         foreach (var note in Run?.Record(findings) ?? [])
             Exchange(WorkerCall.ShowNote(note));

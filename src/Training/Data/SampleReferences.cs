@@ -30,6 +30,14 @@ internal sealed class SampleReferences((int Dataset, int Row)[] samples, TaskDat
         }
     }
 
+    /// <summary>Returns the numbers of all samples, shape (count, <see cref="Width"/>).</summary>
+    public float[] GatherAll()
+    {
+        var references = new float[Count * Width];
+        Gather([.. Enumerable.Range(0, Count)], references);
+        return references;
+    }
+
     public void Gather(ReadOnlySpan<int> rows, Span<double> into) => throw new NotSupportedException("A task's samples stay in Python.");
 
     public IFeatures Normalised(Normalisation by) => throw new NotSupportedException("A task's samples stay in Python.");
