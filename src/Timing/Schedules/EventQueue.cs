@@ -24,7 +24,7 @@ internal enum EventKind
 /// <summary>
 /// Something that happens at an instant. Its place in the order follows from what it is, never from when it was foreseen.
 /// </summary>
-internal readonly record struct ScheduledEvent
+internal readonly record struct ScheduledEvent : IComparable<ScheduledEvent>
 {
     private const int VersionBits = 31, ClientBits = 30;
 
@@ -50,7 +50,7 @@ internal readonly record struct ScheduledEvent
 
     public int Version => (int)(_what & int.MaxValue);
 
-    public static bool IsBefore(in ScheduledEvent a, in ScheduledEvent b) => a.Time < b.Time || (a.Time == b.Time && a._what < b._what);
+    public int CompareTo(ScheduledEvent other) => Time == other.Time ? _what.CompareTo(other._what) : Time.CompareTo(other.Time);
 }
 
 /// <summary>
@@ -60,7 +60,8 @@ internal sealed class EventQueue
 {
     private const int Near = 4096, Samples = 256;
 
-    private readonly EventHeap _near = new();
+    // An event is its own priority, so the elements are empty.
+    private readonly PriorityQueue<ValueTuple, ScheduledEvent> _near = new();
     private readonly List<ScheduledEvent> _far = [];
 
     // Events before it are in the heap.
@@ -68,6 +69,8 @@ internal sealed class EventQueue
     private int _mostNear = 2 * Near;
 
     public int Count => _near.Count + _far.Count;
+
+    private IEnumerable<ScheduledEvent> NearEvents => _near.UnorderedItems.Select(item => item.Priority);
 
     public void Add(in ScheduledEvent next)
     {
@@ -77,7 +80,7 @@ internal sealed class EventQueue
             return;
         }
 
-        _near.Add(next);
+        _near.Enqueue(default, next);
         if (_near.Count > _mostNear)
             Divide();
     }
@@ -86,12 +89,11 @@ internal sealed class EventQueue
     {
         if (_near.Count == 0 && _far.Count > 0)
             Divide();
-        next = _near.First;
-        return _near.Count > 0;
+        return _near.TryPeek(out _, out next);
     }
 
     /// <summary>Removes the first event, which <see cref="TryPeek"/> gave.</summary>
-    public void Remove() => _near.Remove();
+    public void Remove() => _near.Dequeue();
 
     public void Clear()
     {
@@ -102,7 +104,7 @@ internal sealed class EventQueue
     public void Save(BinaryWriter to)
     {
         to.Write(Count);
-        foreach (var next in _near.Events.ToArray().Concat(_far))
+        foreach (var next in NearEvents.Concat(_far))
         {
             to.Write(next.Time);
             to.Write((int)next.Kind);
@@ -121,7 +123,7 @@ internal sealed class EventQueue
 
     private void Divide()
     {
-        _far.AddRange(_near.Events);
+        _far.AddRange(NearEvents);
         _near.Clear();
         var all = CollectionsMarshal.AsSpan(_far);
         var last = all.Length > Near ? LastOfNear() : long.MaxValue;
@@ -130,7 +132,7 @@ internal sealed class EventQueue
         foreach (var next in all)
         {
             if (next.Time <= last)
-                _near.Add(next);
+                _near.Enqueue(default, next);
             else
                 all[kept++] = next;
         }
@@ -147,57 +149,5 @@ internal sealed class EventQueue
             times[i] = _far[(int)((long)i * _far.Count / Samples)].Time;
         Array.Sort(times);
         return times[(long)Near * Samples / _far.Count];
-    }
-}
-
-/// <summary>A heap in which every event has four below it, which lie in one cache line or two.</summary>
-internal sealed class EventHeap
-{
-    private const int Children = 4;
-
-    private ScheduledEvent[] _events = new ScheduledEvent[64];
-
-    public int Count { get; private set; }
-
-    public ScheduledEvent First => _events[0];
-
-    public ReadOnlySpan<ScheduledEvent> Events => _events.AsSpan(0, Count);
-
-    public void Clear() => Count = 0;
-
-    public void Add(in ScheduledEvent next)
-    {
-        if (Count == _events.Length)
-            Array.Resize(ref _events, 2 * Count);
-        var hole = Count++;
-        while (hole > 0 && ScheduledEvent.IsBefore(next, _events[(hole - 1) / Children]))
-        {
-            _events[hole] = _events[(hole - 1) / Children];
-            hole = (hole - 1) / Children;
-        }
-
-        _events[hole] = next;
-    }
-
-    public void Remove()
-    {
-        var (last, hole) = (_events[--Count], 0);
-        while (FirstBelow(hole) is var child and >= 0 && ScheduledEvent.IsBefore(_events[child], last))
-        {
-            _events[hole] = _events[child];
-            hole = child;
-        }
-
-        _events[hole] = last;
-    }
-
-    // The first of the events below one; negative where there are none.
-    private int FirstBelow(int parent)
-    {
-        var start = (Children * parent) + 1;
-        var (first, end) = (start, Math.Min(start + Children, Count));
-        for (var child = start + 1; child < end; child++)
-            first = ScheduledEvent.IsBefore(_events[child], _events[first]) ? child : first;
-        return start < Count ? first : -1;
     }
 }
