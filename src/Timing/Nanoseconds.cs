@@ -22,9 +22,20 @@ internal static class Nanoseconds
         ? (long)Ceiling((ulong)bytes * WorkPerByte, (ulong)rate)
         : (long)((((UInt128)bytes * WorkPerByte) + (ulong)rate - 1) / (ulong)rate);
 
-    /// <summary>What to say where a time is beyond 292 years.</summary>
-    public static StarlingException Exhausted(OverflowException e) =>
-        new("Simulated time exceeds the limit of 292 years; make clients or links faster, or use fewer rounds.", e);
+    /// <summary>Runs a step that advances simulated time, and reports an overflow as an error with a remedy.</summary>
+    /// <exception cref="StarlingException">Simulated time exceeds 292 years.</exception>
+    public static T Guard<T>(Func<T> advance)
+    {
+        try
+        {
+            return advance();
+        }
+        catch (OverflowException e)
+        {
+            throw new StarlingException(
+                "Simulated time exceeds the limit of 292 years; make clients or links faster, or use fewer rounds.", e);
+        }
+    }
 
     private static ulong Ceiling(ulong work, ulong rate)
     {

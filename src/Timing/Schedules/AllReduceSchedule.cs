@@ -37,14 +37,7 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
         }
 
         _isOpen = false;
-        try
-        {
-            return Close(clients, lengths);
-        }
-        catch (OverflowException e)
-        {
-            throw Nanoseconds.Exhausted(e);
-        }
+        return Nanoseconds.Guard(() => Close(clients, lengths));
     }
 
     public void Save(BinaryWriter to)

@@ -25,31 +25,24 @@ internal sealed class EventSchedule : ISchedule
 
     public long? Now => _dispatches.Now;
 
-    public Aggregation? Next(IScheduledWork work)
+    public Aggregation? Next(IScheduledWork work) => Nanoseconds.Guard(() =>
     {
-        try
+        var closes = !_isOpen && _rule.Opens(work);
+        _isOpen = true;
+        int? critical = null;
+        while (!closes)
         {
-            var closes = !_isOpen && _rule.Opens(work);
-            _isOpen = true;
-            int? critical = null;
-            while (!closes)
-            {
-                if (!_dispatches.TryMoveOn(work, out var next))
-                    return null;
-                if (next is not { } happened)
-                    throw _rule.NothingLeft();
-                closes = Take(happened, work);
-                critical = closes && happened.Kind == EventKind.Arrived ? happened.Client : null;
-            }
+            if (!_dispatches.TryMoveOn(work, out var next))
+                return null;
+            if (next is not { } happened)
+                throw _rule.NothingLeft();
+            closes = Take(happened, work);
+            critical = closes && happened.Kind == EventKind.Arrived ? happened.Client : null;
+        }
 
-            _isOpen = false;
-            return _rule.Close(critical, work);
-        }
-        catch (OverflowException e)
-        {
-            throw Nanoseconds.Exhausted(e);
-        }
-    }
+        _isOpen = false;
+        return _rule.Close(critical, work);
+    });
 
     public double[]? Shares(long bytesDown, long bytesUp) =>
         _rules.RegularTimes(bytesDown, bytesUp) is { } times ? _rule.Shares(times) : null;

@@ -36,26 +36,19 @@ internal sealed class ExchangeSchedule(int[][] neighbours, RandomKey key, int ev
     /// <summary>The events of a round, by time. Rounds that are asked for in their order cost least.</summary>
     /// <param name="round">Round, 1-based.</param>
     /// <exception cref="StarlingException">292 years have passed.</exception>
-    public IReadOnlyList<Exchange> EventsOf(int round)
+    public IReadOnlyList<Exchange> EventsOf(int round) => Nanoseconds.Guard(() =>
     {
         if (round < _round)
             Restart();
-        try
+        for (; _round < round; _round++)
         {
-            for (; _round < round; _round++)
-            {
-                _events = new Exchange[eventsPerRound];
-                for (var i = 0; i < _events.Length; i++)
-                    _events[i] = Times is null ? OnPoissonClocks() : OnDevices(Times);
-            }
-        }
-        catch (OverflowException e)
-        {
-            throw Nanoseconds.Exhausted(e);
+            _events = new Exchange[eventsPerRound];
+            for (var i = 0; i < _events.Length; i++)
+                _events[i] = Times is null ? OnPoissonClocks() : OnDevices(Times);
         }
 
         return _events;
-    }
+    });
 
     private void Restart()
     {

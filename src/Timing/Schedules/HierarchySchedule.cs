@@ -29,14 +29,7 @@ internal sealed class HierarchySchedule(ScheduleTask task, Hierarchy hierarchy, 
         if (clients.Length > 0)
             work.Open(_version, clients);
         _times.Draw(clients, _version);
-        try
-        {
-            return Close(Array.ConvertAll(clients, client => Dispatch(client, work)));
-        }
-        catch (OverflowException e)
-        {
-            throw Nanoseconds.Exhausted(e);
-        }
+        return Nanoseconds.Guard(() => Close(Array.ConvertAll(clients, client => Dispatch(client, work))));
     }
 
     public void Save(BinaryWriter to)

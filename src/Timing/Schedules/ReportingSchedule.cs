@@ -19,17 +19,8 @@ internal sealed class ReportingSchedule(ISchedule rounds, ClientTimes times, Gui
 
     public IReadOnlyList<ClientTime>? Totals => selection is ILossParticipation ? [.. rounds.Totals!.Zip(_polls, Add)] : rounds.Totals;
 
-    public Aggregation? Next(IScheduledWork work)
-    {
-        try
-        {
-            return selection is ILossParticipation polling ? AfterPolling(polling, work) : rounds.Next(new Reported(work, selection));
-        }
-        catch (OverflowException e)
-        {
-            throw Nanoseconds.Exhausted(e);
-        }
-    }
+    public Aggregation? Next(IScheduledWork work) => Nanoseconds.Guard(
+        () => selection is ILossParticipation polling ? AfterPolling(polling, work) : rounds.Next(new Reported(work, selection)));
 
     public void Save(BinaryWriter to)
     {
