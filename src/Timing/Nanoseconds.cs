@@ -15,12 +15,18 @@ internal static class Nanoseconds
     /// <exception cref="OverflowException">It is beyond 292 years.</exception>
     public static long Round(double nanoseconds) => (long)Math.Round(nanoseconds, MidpointRounding.ToEven);
 
+    /// <inheritdoc cref="Round"/>
+    public static long FromSeconds(double seconds) => Round(seconds * PerSecond);
+
     /// <summary>The time that a message takes over a link without latency, ⌈8·10⁹·bytes / rate⌉.</summary>
     /// <param name="bytes">Length of the message.</param>
-    /// <param name="rate">Bits per second, at least 1.</param>
-    public static long OfTransfer(long bytes, long rate) => bytes < MostInOneWord
-        ? (long)Ceiling((ulong)bytes * WorkPerByte, (ulong)rate)
-        : (long)((((UInt128)bytes * WorkPerByte) + (ulong)rate - 1) / (ulong)rate);
+    /// <param name="rate">Bits per second, at least 1; null for an unlimited link.</param>
+    public static long OfTransfer(long bytes, long? rate) => rate switch
+    {
+        null => 0,
+        { } limit when bytes < MostInOneWord => (long)Ceiling((ulong)bytes * WorkPerByte, (ulong)limit),
+        { } limit => (long)((((UInt128)bytes * WorkPerByte) + (ulong)limit - 1) / (ulong)limit),
+    };
 
     /// <summary>Runs a step that advances simulated time, and reports an overflow as an error with a remedy.</summary>
     /// <exception cref="StarlingException">Simulated time exceeds 292 years.</exception>

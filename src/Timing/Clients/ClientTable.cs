@@ -61,8 +61,7 @@ internal sealed class ClientTable
     }
 
     /// <summary>A column of seconds, in nanoseconds.</summary>
-    public long[] Times(string name) =>
-        Array.ConvertAll(Column(name, min: 0), seconds => Nanoseconds.Round(seconds * Nanoseconds.PerSecond));
+    public long[] Times(string name) => Array.ConvertAll(Column(name, min: 0), Nanoseconds.FromSeconds);
 
     /// <summary>A column of speeds, in whole bits per second.</summary>
     public long[] Speeds(string name) => Array.ConvertAll(Column(name, min: 1), Nanoseconds.Round);

@@ -10,7 +10,7 @@ internal static class DurationFile
         if (options.List<double>("seconds") is { } seconds)
         {
             return seconds.Count == clients.Clients
-                ? [[.. seconds.Select(OfSeconds)]]
+                ? [[.. seconds.Select(Nanoseconds.FromSeconds)]]
                 : throw new InputException($"devices.seconds: {seconds.Count} numbers for {clients.Clients} clients; give one per client.");
         }
 
@@ -19,7 +19,7 @@ internal static class DurationFile
         if (npz.Contains("dispatched_ns"))
             return [ReadMedians(npz, path, clients.Clients)];
         npz.RequireOnly(FileFormat.Durations, FileFormat.Durations.Arrays.Contains);
-        var (shape, values) = npz.Contains("nanoseconds") ? Whole(npz) : Seconds(npz);
+        var (shape, values) = npz.Contains("nanoseconds") ? npz.ReadAsInt64("nanoseconds") : Seconds(npz);
         if (shape is not ([_] or [_, _]) || shape[^1] != clients.Clients)
         {
             throw new InputException(
@@ -62,17 +62,9 @@ internal static class DurationFile
         return medians;
     }
 
-    private static (long[] Shape, long[] Values) Whole(NpzReader npz)
-    {
-        var (shape, values) = npz.ReadAsInt64("nanoseconds");
-        return (shape, values);
-    }
-
-    private static (long[] Shape, long[] Values) Seconds(NpzReader npz)
+    private static NpyArray<long> Seconds(NpzReader npz)
     {
         var (shape, values) = npz.ReadAsDouble("seconds");
-        return (shape, Array.ConvertAll(values, OfSeconds));
+        return new(shape, Array.ConvertAll(values, Nanoseconds.FromSeconds));
     }
-
-    private static long OfSeconds(double seconds) => Nanoseconds.Round(seconds * Nanoseconds.PerSecond);
 }

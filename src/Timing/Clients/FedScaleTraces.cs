@@ -42,11 +42,11 @@ internal static class FedScaleTraces
                 $"{path}: an entry has {active.Length} times in 'active' but {inactive.Length} in 'inactive'; the file is corrupt.");
         }
 
-        var spans = active.Zip(inactive, (from, to) => (From: Time(from), To: Time(Math.Min(to, end)))).Where(span => span.From < span.To);
-        return new(spans, Time(end));
+        var spans = active
+            .Zip(inactive, (from, to) => (From: Nanoseconds.FromSeconds(from), To: Nanoseconds.FromSeconds(Math.Min(to, end))))
+            .Where(span => span.From < span.To);
+        return new(spans, Nanoseconds.FromSeconds(end));
     }
-
-    private static long Time(double seconds) => Nanoseconds.Round(seconds * Nanoseconds.PerSecond);
 
     private static Dictionary<object, object?>[] Deal(string path, Population clients, Purpose purpose)
     {

@@ -37,7 +37,7 @@ internal abstract class ServerLink
 internal sealed class UnlimitedLink : ServerLink
 {
     public override (long Start, long? End) Begin(long now, int client, long bytes, long? rate) =>
-        (now, now + (rate is { } own ? Nanoseconds.OfTransfer(bytes, own) : 0));
+        (now, now + Nanoseconds.OfTransfer(bytes, rate));
 }
 
 /// <summary>
@@ -53,7 +53,7 @@ internal sealed class QueuedLink(long limit) : ServerLink
     {
         var (start, length) = (Math.Max(now, _free), Nanoseconds.OfTransfer(bytes, limit));
         _free = start + length;
-        return (start, start + Math.Max(length, rate is { } own ? Nanoseconds.OfTransfer(bytes, own) : 0));
+        return (start, start + Math.Max(length, Nanoseconds.OfTransfer(bytes, rate)));
     }
 
     public override void Save(BinaryWriter to) => to.Write(_free);

@@ -113,7 +113,7 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
             if (links[from].To != to)
                 links[from] = (to, times.OfEdge(from, to, _version));
             var (rate, latency) = links[from].Edge;
-            return new(to, bytes, rate is { } limit ? Nanoseconds.OfTransfer(bytes, limit) : 0, latency);
+            return new(to, bytes, Nanoseconds.OfTransfer(bytes, rate), latency);
         }
     }
 

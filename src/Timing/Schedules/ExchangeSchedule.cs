@@ -100,7 +100,7 @@ internal sealed class ExchangeSchedule(int[][] neighbours, RandomKey key, int ev
         long Message(int from, int to)
         {
             var (rate, latency) = times.OfEdge(from, to, step - 1);
-            return latency + (rate is { } limit ? Nanoseconds.OfTransfer(MessageBytes, limit) : 0);
+            return latency + Nanoseconds.OfTransfer(MessageBytes, rate);
         }
     }
 

@@ -52,11 +52,11 @@ internal sealed class HierarchySchedule(ScheduleTask task, Hierarchy hierarchy, 
     private Arrival Dispatch(int client, IScheduledWork work)
     {
         var (start, latency, network) = (_clocks[hierarchy.EdgeOf(client)], _times.OfLatency(client, _version), _times.Network);
-        var received = checked(start + Transfer(work.Send(client, _version), network?.Down[client]) + latency.Down);
+        var received = checked(start + Nanoseconds.OfTransfer(work.Send(client, _version), network?.Down[client]) + latency.Down);
         var trained = checked(received + Math.Max(_times.OfWork(client, _version), _times.Devices.AreDurations ? 1 : 0));
         work.Begin(client, _version, trained);
         var bytes = work.Length(client, _version)!.Value;
-        var arrived = checked(Math.Max(trained + Transfer(bytes, network?.Up[client]) + latency.Up, start + 1));
+        var arrived = checked(Math.Max(trained + Nanoseconds.OfTransfer(bytes, network?.Up[client]) + latency.Up, start + 1));
         var (down, computing, up, _, _) = _totals[client];
         _totals[client] = new(down + (received - start), computing + (trained - received), up + (arrived - trained), 0, 0);
         return new(client, _version, start, received, trained, arrived, bytes);
@@ -95,7 +95,5 @@ internal sealed class HierarchySchedule(ScheduleTask task, Hierarchy hierarchy, 
             / updates.Sum(update => (double)(_clocks[hierarchy.EdgeOf(update.Client)] - update.Dispatched)));
 
     private long CloudLink(int edge, Func<Site, long> rate) =>
-        sites is null ? 0 : checked(Transfer(modelBytes, rate(sites[edge])) + sites[edge].Latency);
-
-    private static long Transfer(long bytes, long? rate) => rate is { } limit ? Nanoseconds.OfTransfer(bytes, limit) : 0;
+        sites is null ? 0 : checked(Nanoseconds.OfTransfer(modelBytes, rate(sites[edge])) + sites[edge].Latency);
 }

@@ -16,7 +16,7 @@ internal sealed class SecurePhases(DispatchRules rules, SecureRounds rounds, lon
     /// <exception cref="InputException">A client cannot answer within it.</exception>
     public static SecurePhases From(DispatchRules rules, SecureRounds rounds, double seconds)
     {
-        var (patience, latency) = (Nanoseconds.Round(seconds * Nanoseconds.PerSecond), rules.Times.Network?.Latency.Max() ?? 0);
+        var (patience, latency) = (Nanoseconds.FromSeconds(seconds), rules.Times.Network?.Latency.Max() ?? 0);
         return 2 * latency <= patience ? new(rules, rounds, patience) : throw new InputException(string.Create(
             CultureInfo.InvariantCulture,
             $"secure_aggregation.phase_seconds: {seconds} s is shorter than a round trip of up to {2 * latency / 1e9} s; increase it."));
