@@ -24,10 +24,11 @@ internal enum HyperVariant
 /// hypergradient descent", ICLR 2024: learning rates grow while updates agree with the last ones, and fall where they do not. Inner
 /// products are not free of scale: another factor on the loss moves rates differently.
 /// </summary>
-/// <param name="server">The server's rule.</param>
-internal sealed class FedHyper(HyperServer server)
-    : IFederatedAlgorithm<HyperState, None, ModelMessage, DeltaMessage, WeightedSum>, IStateReport<HyperState, None>
+internal sealed class FedHyper(OptionValues options, double eta) : HyperServer<ModelMessage>(options, eta)
 {
+    public const double Lowest = 0.001;
+    public const double Highest = 0.1;
+
     public static AlgorithmEntry Entry { get; } = new(
         "fedhyper", "FedHyper", "Wang et al., ICLR 2024", AlgorithmKind.Federated, CompressionUse.Optional,
         [
@@ -67,22 +68,10 @@ internal sealed class FedHyper(HyperServer server)
         ],
     };
 
-    public HyperState Init(Problem problem) => server.Init(problem);
+    public override ModelMessage Broadcast(HyperState state, RoundContext ctx) => new(ctx.Pack(state.X));
 
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public ModelMessage Broadcast(HyperState state, RoundContext ctx) => new(ctx.Pack(state.X));
-
-    public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx) =>
+    public override (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx) =>
         (state, new(ctx.Pack(Update(down.X.Value, ctx.LearningRate, f, ctx))));
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => server.Part(upload);
-
-    public HyperState Finish(HyperState state, WeightedSum sum, RoundContext ctx) => server.Finish(state, sum, ctx);
-
-    public Vector Model(HyperState state) => state.X;
-
-    public IEnumerable<StateValue> Report(HyperState state, RoundContext ctx) => state.Report();
 
     /// <summary>FedAvg's update at a rate that is the same for all steps.</summary>
     internal static Vector Update(Vector x, double rate, IObjective f, LocalContext ctx)
@@ -114,60 +103,40 @@ internal sealed class FedHyper(HyperServer server)
             throw new InputException("local.learning_rate_decay: fedhyper adapts the client learning rate itself; remove this key.");
         if (variant is not (HyperVariant.Global or HyperVariant.GlobalMomentum) && settings.Local is not { Optimizer: null, Rates: null })
             throw new InputException("local: fedhyper adapts the client learning rate itself; remove optimizer and schedule.");
-        if (variant == HyperVariant.ServerLocal && !isPaper && eta is < HyperServer.Lowest or > HyperServer.Highest)
+        if (variant == HyperVariant.ServerLocal && !isPaper && eta is < Lowest or > Highest)
         {
             throw new InputException(
-                $"local.learning_rate: {eta} is out of range; form: released needs a value from {HyperServer.Lowest} to "
-                    + $"{HyperServer.Highest}.");
+                $"local.learning_rate: {eta} is out of range; form: released needs a value from {Lowest} to {Highest}.");
         }
 
-        var server = new HyperServer(variant, isPaper, options, eta);
         return variant switch
         {
-            HyperVariant.Global or HyperVariant.GlobalMomentum => FederatedRuntime.Of(new FedHyper(server), settings),
-            HyperVariant.ServerLocal => FederatedRuntime.Of(new FedHyperServerLocal(server), settings),
-            _ when isPaper => FederatedRuntime.Of(new FedHyperClientPaper(server, options.Number("gamma_beta")), settings),
-            _ => FederatedRuntime.Of(new FedHyperClientLocal(server), settings),
+            HyperVariant.Global or HyperVariant.GlobalMomentum => FederatedRuntime.Of(new FedHyper(options, eta), settings),
+            HyperVariant.ServerLocal => FederatedRuntime.Of(new FedHyperServerLocal(options, eta), settings),
+            _ when isPaper => FederatedRuntime.Of(new FedHyperClientPaper(options, eta), settings),
+            _ => FederatedRuntime.Of(new FedHyperClientLocal(options, eta), settings),
         };
     }
 }
 
 /// <summary>FedHyper-SL: the server sends the learning rate β that all clients use.</summary>
-internal sealed class FedHyperServerLocal(HyperServer server)
-    : IFederatedAlgorithm<HyperState, None, FedHyperServerLocal.Down, DeltaMessage, WeightedSum>, IStateReport<HyperState, None>
+internal sealed class FedHyperServerLocal(OptionValues options, double eta) : HyperServer<FedHyperServerLocal.Down>(options, eta)
 {
-    public HyperState Init(Problem problem) => server.Init(problem);
+    public override Down Broadcast(HyperState state, RoundContext ctx) => new(state.Beta, ctx.Pack(state.X));
 
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public Down Broadcast(HyperState state, RoundContext ctx) => new(state.Beta, ctx.Pack(state.X));
-
-    public (None State, DeltaMessage Message) Local(None state, Down down, IObjective f, LocalContext ctx) =>
+    public override (None State, DeltaMessage Message) Local(None state, Down down, IObjective f, LocalContext ctx) =>
         (state, new(ctx.Pack(FedHyper.Update(down.X.Value, down.Beta, f, ctx))));
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => server.Part(upload);
-
-    public HyperState Finish(HyperState state, WeightedSum sum, RoundContext ctx) => server.Finish(state, sum, ctx);
-
-    public Vector Model(HyperState state) => state.X;
-
-    public IEnumerable<StateValue> Report(HyperState state, RoundContext ctx) => state.Report();
 
     /// <summary>The model and the clients' learning rate: 4d + 8 bytes.</summary>
     public sealed record Down(double Beta, Packet X);
 }
 
 /// <summary>FedHyper-CL as in the authors' code: a factor m on the rate, moved after every step but the first.</summary>
-internal sealed class FedHyperClientLocal(HyperServer server)
-    : IFederatedAlgorithm<HyperState, None, FedHyperClientLocal.Down, DeltaMessage, WeightedSum>, IStateReport<HyperState, None>
+internal sealed class FedHyperClientLocal(OptionValues options, double eta) : HyperServer<FedHyperClientLocal.Down>(options, eta)
 {
-    public HyperState Init(Problem problem) => server.Init(problem);
+    public override Down Broadcast(HyperState state, RoundContext ctx) => new(state.D, ctx.Participants, ctx.Pack(state.X));
 
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public Down Broadcast(HyperState state, RoundContext ctx) => new(state.D, ctx.Participants, ctx.Pack(state.X));
-
-    public (None State, DeltaMessage Message) Local(None state, Down down, IObjective f, LocalContext ctx)
+    public override (None State, DeltaMessage Message) Local(None state, Down down, IObjective f, LocalContext ctx)
     {
         var (x, m, last) = (down.X.Value, 1.0, down.D.Clone());
         var (y, sgd) = (x.Clone(), ctx.Solver());
@@ -189,32 +158,19 @@ internal sealed class FedHyperClientLocal(HyperServer server)
         return (state, new(ctx.Pack(y)));
     }
 
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => server.Part(upload);
-
-    public HyperState Finish(HyperState state, WeightedSum sum, RoundContext ctx) => server.Finish(state, sum, ctx);
-
-    public Vector Model(HyperState state) => state.X;
-
-    public IEnumerable<StateValue> Report(HyperState state, RoundContext ctx) => state.Report();
-
     /// <summary>The model, the last mean update D and the number of participants: 8d + 4 bytes.</summary>
     public sealed record Down(Vector D, int Participants, Packet X);
 }
 
 /// <summary>FedHyper-CL as in the paper: the rate moves by inner products of gradients.</summary>
-internal sealed class FedHyperClientPaper(HyperServer server, double gammaBeta)
-    : IFederatedAlgorithm<HyperState, None, FedHyperClientPaper.Down, DeltaMessage, WeightedSum>, IStateReport<HyperState, None>
+internal sealed class FedHyperClientPaper(OptionValues options, double eta) : HyperServer<FedHyperClientPaper.Down>(options, eta)
 {
-    public HyperState Init(Problem problem) => server.Init(problem);
+    public override Down Broadcast(HyperState state, RoundContext ctx) => new(state.D, ctx.Pack(state.X));
 
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public Down Broadcast(HyperState state, RoundContext ctx) => new(state.D, ctx.Pack(state.X));
-
-    public (None State, DeltaMessage Message) Local(None state, Down down, IObjective f, LocalContext ctx)
+    public override (None State, DeltaMessage Message) Local(None state, Down down, IObjective f, LocalContext ctx)
     {
-        var (x, eta) = (down.X.Value, ctx.LearningRate);
-        var (y, sgd, beta, last) = (x.Clone(), ctx.Solver(), eta, x.ZerosLike());
+        var (x, rate) = (down.X.Value, ctx.LearningRate);
+        var (y, sgd, beta, last) = (x.Clone(), ctx.Solver(), rate, x.ZerosLike());
         var steps = ctx.Options.StepsFor(f.SampleCount);
         foreach (var batch in ctx.Batches(f))
         {
@@ -222,7 +178,7 @@ internal sealed class FedHyperClientPaper(HyperServer server, double gammaBeta)
             f.Gradient(y, batch, g);
             sgd.Clip(g);
             if (ctx.Steps > 1)                                                          // β_k = β_{k−1} + ⟨g_k, g_{k−1}⟩ − ⟨g_k, D⟩/K
-                beta = Math.Clamp(beta + g.Dot(last) - (g.Dot(down.D) / steps), eta / gammaBeta, eta * gammaBeta);
+                beta = Math.Clamp(beta + g.Dot(last) - (g.Dot(down.D) / steps), rate / GammaBeta, rate * GammaBeta);
             last.Set(g);
             sgd.Rate = beta;
             ctx.ReportStep("local_rate", beta);
@@ -233,39 +189,34 @@ internal sealed class FedHyperClientPaper(HyperServer server, double gammaBeta)
         return (state, new(ctx.Pack(y)));
     }
 
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => server.Part(upload);
-
-    public HyperState Finish(HyperState state, WeightedSum sum, RoundContext ctx) => server.Finish(state, sum, ctx);
-
-    public Vector Model(HyperState state) => state.X;
-
-    public IEnumerable<StateValue> Report(HyperState state, RoundContext ctx) => state.Report();
-
     /// <summary>The model and the last mean update D: 8d bytes.</summary>
     public sealed record Down(Vector D, Packet X);
 }
 
-/// <summary>The server of FedHyper.</summary>
-/// <param name="variant">Which rates move.</param>
-/// <param name="isPaper">Whether the paper's bounds hold.</param>
+/// <summary>The server of FedHyper, which all variants share.</summary>
 /// <param name="options">The options of the algorithm.</param>
 /// <param name="eta">Local learning rate η.</param>
-internal sealed class HyperServer(HyperVariant variant, bool isPaper, OptionValues options, double eta)
+internal abstract class HyperServer<TDown>(OptionValues options, double eta)
+    : IFederatedAlgorithm<HyperState, None, TDown, DeltaMessage, WeightedSum>, IStateReport<HyperState, None>
 {
-    public const double Lowest = 0.001;
-    public const double Highest = 0.1;
-
+    private readonly HyperVariant _variant = options.Choice<HyperVariant>("variant");
+    private readonly bool _isPaper = options.Text("form") == "paper";
     private readonly Weighting _weighting = options.Choice<Weighting>("weighting");
     private readonly double _momentum = options.Number("momentum");
-    private readonly (double Low, double High) _alpha = isPaper
-        ? (1 / options.Number("gamma_alpha"), options.Number("gamma_alpha"))
-        : (0.2, 5);
-    private readonly double _gammaBeta = options.Number("gamma_beta");
+    private readonly double _gammaAlpha = options.Number("gamma_alpha");
+
+    protected double GammaBeta { get; } = options.Number("gamma_beta");
 
     public HyperState Init(Problem problem) =>
         new(problem.X0, problem.X0.ZerosLike(), HasMomentum ? problem.X0.ZerosLike() : null, 1, 0, 0, eta);
 
-    public WeightedSum Part(Upload<DeltaMessage> upload) => _weighting.Part(upload, upload.Message.Delta.Value);
+    public None InitClient(Problem problem, int client) => None.Value;
+
+    public abstract TDown Broadcast(HyperState state, RoundContext ctx);
+
+    public abstract (None State, DeltaMessage Message) Local(None state, TDown down, IObjective f, LocalContext ctx);
+
+    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => _weighting.Part(upload, upload.Message.Delta.Value);
 
     public HyperState Finish(HyperState s, WeightedSum sum, RoundContext ctx)
     {
@@ -278,28 +229,31 @@ internal sealed class HyperServer(HyperVariant variant, bool isPaper, OptionValu
             return s with { X = x, D = delta, M = Vector.Combine(1, delta, _momentum, m), Alpha = 1 + o, Inner = inner };
         }
 
-        var product = variant == HyperVariant.ClientLocal ? 0 : delta.Dot(s.D);
-        var alpha = variant == HyperVariant.Global ? Math.Clamp(s.Alpha + product, _alpha.Low, _alpha.High) : 1;
+        var product = _variant == HyperVariant.ClientLocal ? 0 : delta.Dot(s.D);
+        var (low, high) = _isPaper ? (1 / _gammaAlpha, _gammaAlpha) : (0.2, 5);
+        var alpha = _variant == HyperVariant.Global ? Math.Clamp(s.Alpha + product, low, high) : 1;
         var (total, beta) = (s.Total, s.Beta);
-        if (variant == HyperVariant.ServerLocal)
+        if (_variant == HyperVariant.ServerLocal)
         {
             total += product;
-            beta = isPaper
-                ? Math.Clamp(beta + product, eta / _gammaBeta, eta * _gammaBeta)
-                : Math.Clamp(eta * (1 + total), Lowest, Highest);
+            beta = _isPaper
+                ? Math.Clamp(beta + product, eta / GammaBeta, eta * GammaBeta)
+                : Math.Clamp(eta * (1 + total), FedHyper.Lowest, FedHyper.Highest);
         }
 
         return new(Vector.Combine(1, s.X, alpha, delta), delta, null, alpha, product, total, beta); // x ← x + α Δ̄
     }
 
-    private bool HasMomentum => variant is HyperVariant.GlobalMomentum or HyperVariant.Full;
+    public Vector Model(HyperState state) => state.X;
+
+    public IEnumerable<StateValue> Report(HyperState state, RoundContext ctx) =>
+        [StateValue.Of("alpha", state.Alpha), StateValue.Of("inner_product", state.Inner)];
+
+    private bool HasMomentum => _variant is HyperVariant.GlobalMomentum or HyperVariant.Full;
 }
 
 /// <summary>
 /// Server state: model x, last mean update D = Δ̄ and its momentum M, each of shape (d); the server's rate α, the last inner product, their
 /// sum, and the clients' rate β.
 /// </summary>
-internal sealed record HyperState(Vector X, Vector D, Vector? M, double Alpha, double Inner, double Total, double Beta)
-{
-    public IEnumerable<StateValue> Report() => [StateValue.Of("alpha", Alpha), StateValue.Of("inner_product", Inner)];
-}
+internal sealed record HyperState(Vector X, Vector D, Vector? M, double Alpha, double Inner, double Total, double Beta);
