@@ -8,8 +8,7 @@ namespace Starling.Algorithms.Federated;
 /// <param name="isAdaptive">Whether each client learns its share.</param>
 /// <param name="weighting">How p_i is formed.</param>
 internal sealed class Apfl(double alpha, bool isAdaptive, Weighting weighting)
-    : IFederatedAlgorithm<ModelState, Apfl.Client, ModelMessage, DeltaMessage, WeightedSum>, IStateReport<ModelState, Apfl.Client>,
-        IPersonalised<Apfl.Client>
+    : AveragingServer<Apfl.Client>(weighting), IStateReport<ModelState, Apfl.Client>, IPersonalised<Apfl.Client>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "apfl", "APFL", "Deng et al., 2020", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -42,13 +41,9 @@ internal sealed class Apfl(double alpha, bool isAdaptive, Weighting weighting)
         ],
     };
 
-    public ModelState Init(Problem problem) => new(problem.X0);
+    public override Client InitClient(Problem problem, int client) => new(problem.X0, problem.X0, alpha);
 
-    public Client InitClient(Problem problem, int client) => new(problem.X0, problem.X0, alpha);
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
-
-    public (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var (x, y, v, a) = (down.X.Value, down.X.Value.Clone(), state.V.Clone(), state.A);
         var sgd = ctx.Solver();
@@ -68,13 +63,6 @@ internal sealed class Apfl(double alpha, bool isAdaptive, Weighting weighting)
 
         return (new(Vector.Combine(a, v, 1 - a, y), v, a), new(ctx.Pack(y - x)));
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
-        new(Vector.Combine(1, server.X, 1 / weighting.Divisor(sum, ctx), sum.Delta));   // x ← x + Σ p_i Δ_i
-
-    public Vector Model(ModelState server) => server.X;
 
     public Vector PersonalModel(Client client) => client.Theta;
 

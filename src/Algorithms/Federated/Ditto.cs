@@ -9,8 +9,7 @@ namespace Starling.Algorithms.Federated;
 /// <param name="personalRate">Their learning rate η_p.</param>
 /// <param name="weighting">How p_i is formed.</param>
 internal sealed class Ditto(double lambda, int personalSteps, double personalRate, Weighting weighting)
-    : IFederatedAlgorithm<ModelState, Ditto.Client, ModelMessage, DeltaMessage, WeightedSum>, IStateReport<ModelState, Ditto.Client>,
-        IPersonalised<Ditto.Client>
+    : AveragingServer<Ditto.Client>(weighting), IStateReport<ModelState, Ditto.Client>, IPersonalised<Ditto.Client>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "ditto", "Ditto", "Li et al., ICML 2021", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -43,13 +42,9 @@ internal sealed class Ditto(double lambda, int personalSteps, double personalRat
         ],
     };
 
-    public ModelState Init(Problem problem) => new(problem.X0);
+    public override Client InitClient(Problem problem, int client) => new(problem.X0);
 
-    public Client InitClient(Problem problem, int client) => new(problem.X0);
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
-
-    public (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var (x, v, solver) = (down.X.Value, state.V.Clone(), ctx.Solver());
         var delta = FedAvg.Update(x, f, ctx);
@@ -63,13 +58,6 @@ internal sealed class Ditto(double lambda, int personalSteps, double personalRat
 
         return (new(v), new(ctx.Pack(delta)));
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
-        new(Vector.Combine(1, server.X, 1 / weighting.Divisor(sum, ctx), sum.Delta));   // x ← x + Σ p_i Δ_i
-
-    public Vector Model(ModelState server) => server.X;
 
     public Vector PersonalModel(Client client) => client.V;
 

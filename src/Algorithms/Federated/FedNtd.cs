@@ -7,8 +7,7 @@ namespace Starling.Algorithms.Federated;
 /// <param name="beta">Weight β of the distillation.</param>
 /// <param name="tau">Its temperature τ.</param>
 /// <param name="weighting">How p_i is formed.</param>
-internal sealed class FedNtd(double beta, double tau, Weighting weighting)
-    : IFederatedAlgorithm<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>
+internal sealed class FedNtd(double beta, double tau, Weighting weighting) : AveragingServer<None>(weighting)
 {
     public static AlgorithmEntry Entry { get; } = new(
         "fedntd", "FedNTD", "Lee et al., NeurIPS 2022", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -41,13 +40,9 @@ internal sealed class FedNtd(double beta, double tau, Weighting weighting)
         ],
     };
 
-    public ModelState Init(Problem problem) => new(problem.X0);
+    public override None InitClient(Problem problem, int client) => None.Value;
 
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
-
-    public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var (x, y, layers) = (down.X.Value, down.X.Value.Clone(), ILayers.From(f));
         var received = new FixedLayer(f, x, Layer.Outputs);
@@ -61,13 +56,6 @@ internal sealed class FedNtd(double beta, double tau, Weighting weighting)
 
         return (state, new(ctx.Pack(y - x)));
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
-        new(Vector.Combine(1, server.X, 1 / weighting.Divisor(sum, ctx), sum.Delta));   // x ← x + Σ p_i Δ_i
-
-    public Vector Model(ModelState server) => server.X;
 
     // into ← β τ² ∂KL(p‖q)/∂z = βτ(q − p).
     private void Distil(ReadOnlySpan<float> z, float[] zg, int label, Span<float> into)

@@ -6,8 +6,7 @@ namespace Starling.Algorithms.Federated;
 /// </summary>
 /// <param name="mu">Weight μ of the proximal term, at least 0.</param>
 /// <param name="weighting">How p_i is formed.</param>
-internal sealed class FedProx(double mu, Weighting weighting)
-    : IFederatedAlgorithm<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>
+internal sealed class FedProx(double mu, Weighting weighting) : AveragingServer<None>(weighting)
 {
     public static AlgorithmEntry Entry { get; } = new(
         "fedprox", "FedProx", "Li et al., MLSys 2020", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -36,15 +35,9 @@ internal sealed class FedProx(double mu, Weighting weighting)
         ],
     };
 
-    private readonly FedAvg _fedAvg = new(weighting, serverRate: 1);
+    public override None InitClient(Problem problem, int client) => None.Value;
 
-    public ModelState Init(Problem problem) => _fedAvg.Init(problem);
-
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => _fedAvg.Broadcast(server, ctx);
-
-    public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var x = down.X.Value;
         var y = x.Clone();
@@ -56,10 +49,4 @@ internal sealed class FedProx(double mu, Weighting weighting)
 
         return (state, new(ctx.Pack(y - x)));
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => _fedAvg.Contribute(upload, ctx);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) => _fedAvg.Finish(server, sum, ctx);
-
-    public Vector Model(ModelState server) => server.X;
 }

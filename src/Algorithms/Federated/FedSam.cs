@@ -6,8 +6,7 @@ namespace Starling.Algorithms.Federated;
 /// </summary>
 /// <param name="rho">Radius ρ of the perturbation.</param>
 /// <param name="weighting">How p_i is formed.</param>
-internal sealed class FedSam(double rho, Weighting weighting)
-    : IFederatedAlgorithm<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>
+internal sealed class FedSam(double rho, Weighting weighting) : AveragingServer<None>(weighting)
 {
     public static AlgorithmEntry Entry { get; } = new(
         "fedsam", "FedSAM", "Qu et al., ICML 2022", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -31,16 +30,11 @@ internal sealed class FedSam(double rho, Weighting weighting)
         ],
     };
 
-    private readonly FedAvg _fedAvg = new(weighting, serverRate: 1);
     private readonly Sam _sam = new(rho);
 
-    public ModelState Init(Problem problem) => _fedAvg.Init(problem);
+    public override None InitClient(Problem problem, int client) => None.Value;
 
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => _fedAvg.Broadcast(server, ctx);
-
-    public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var (x, y) = (down.X.Value, down.X.Value.Clone());
         var sgd = ctx.Solver();
@@ -51,10 +45,4 @@ internal sealed class FedSam(double rho, Weighting weighting)
 
         return (state, new(ctx.Pack(y - x)));
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => _fedAvg.Contribute(upload, ctx);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) => _fedAvg.Finish(server, sum, ctx);
-
-    public Vector Model(ModelState server) => server.X;
 }

@@ -10,7 +10,7 @@ namespace Starling.Algorithms.Federated;
 /// <param name="weighting">How p_i is formed.</param>
 /// <param name="serverRate">Server learning rate η_g.</param>
 internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighting weighting, double serverRate)
-    : IFederatedAlgorithm<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>
+    : AveragingServer<None>(weighting, serverRate)
 {
     public static AlgorithmEntry Entry { get; } = new(
         "fedzo", "FedZO", "Fang et al., IEEE TSP 2022", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -48,13 +48,9 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
         ],
     };
 
-    public ModelState Init(Problem problem) => new(problem.X0);
+    public override None InitClient(Problem problem, int client) => None.Value;
 
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
-
-    public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var x = down.X.Value;
         var w = x.Clone();
@@ -69,13 +65,6 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
 
         return (state, new(ctx.Pack(w - x)));
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
-        new(Vector.Combine(1, server.X, serverRate / weighting.Divisor(sum, ctx), sum.Delta));  // x ← x + η_g Σ p_i Δ_i
-
-    public Vector Model(ModelState server) => server.X;
 
     private static int DirectionsOf(OptionValues o, int dim) => o.Integer("directions") is var q && (q <= dim || !o.Flag("orthonormal"))
         ? q

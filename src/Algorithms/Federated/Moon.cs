@@ -7,8 +7,7 @@ namespace Starling.Algorithms.Federated;
 /// <param name="mu">Weight μ of the contrastive loss.</param>
 /// <param name="tau">Its temperature τ.</param>
 /// <param name="weighting">How p_i is formed.</param>
-internal sealed class Moon(double mu, double tau, Weighting weighting)
-    : IFederatedAlgorithm<ModelState, Moon.Client, ModelMessage, DeltaMessage, WeightedSum>
+internal sealed class Moon(double mu, double tau, Weighting weighting) : AveragingServer<Moon.Client>(weighting)
 {
     public static AlgorithmEntry Entry { get; } = new(
         "moon", "MOON", "Li et al., CVPR 2021", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -44,13 +43,9 @@ internal sealed class Moon(double mu, double tau, Weighting weighting)
         ],
     };
 
-    public ModelState Init(Problem problem) => new(problem.X0);
+    public override Client InitClient(Problem problem, int client) => new(problem.X0);
 
-    public Client InitClient(Problem problem, int client) => new(problem.X0);
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
-
-    public (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var (x, y, layers) = (down.X.Value, down.X.Value.Clone(), ILayers.From(f));
         var (received, last) = (new FixedLayer(f, x, Layer.Representation), new FixedLayer(f, state.Last, Layer.Representation));
@@ -64,13 +59,6 @@ internal sealed class Moon(double mu, double tau, Weighting weighting)
 
         return (new(y), new(ctx.Pack(y - x)));
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
-        new(Vector.Combine(1, server.X, 1 / weighting.Divisor(sum, ctx), sum.Delta));   // x ← x + Σ p_i Δ_i
-
-    public Vector Model(ModelState server) => server.X;
 
     // into ← μ ∂ℓ_con/∂z, with ℓ_con = −log(e^{cos(z, z_g)/τ}/(e^{cos(z, z_g)/τ} + e^{cos(z, z_o)/τ})).
     private void Contrast(ReadOnlySpan<float> z, float[] zg, float[] zo, Span<float> into)

@@ -11,8 +11,7 @@ namespace Starling.Algorithms.Federated;
 /// <param name="beta">Server learning rate β.</param>
 /// <param name="weighting">How p_i is formed.</param>
 internal sealed class PFedMe(double lambda, int innerSteps, double personalRate, double innerWeightDecay, double beta, Weighting weighting)
-    : IFederatedAlgorithm<ModelState, PFedMe.Client, ModelMessage, DeltaMessage, WeightedSum>, IStateReport<ModelState, PFedMe.Client>,
-        IPersonalised<PFedMe.Client>
+    : AveragingServer<PFedMe.Client>(weighting, serverRate: beta), IStateReport<ModelState, PFedMe.Client>, IPersonalised<PFedMe.Client>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "pfedme", "pFedMe", "Dinh et al., NeurIPS 2020", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -51,13 +50,9 @@ internal sealed class PFedMe(double lambda, int innerSteps, double personalRate,
         ],
     };
 
-    public ModelState Init(Problem problem) => new(problem.X0);
+    public override Client InitClient(Problem problem, int client) => new(problem.X0);
 
-    public Client InitClient(Problem problem, int client) => new(problem.X0);
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
-
-    public (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var x = down.X.Value;
         var (w, theta, solver) = (x.Clone(), x.Clone(), ctx.Solver());
@@ -78,13 +73,6 @@ internal sealed class PFedMe(double lambda, int innerSteps, double personalRate,
         w.Add(-1, x);
         return (new(theta), new(ctx.Pack(w)));                                          // θ_i ; Δ_i = w − x_t
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
-        new(Vector.Combine(1, server.X, beta / weighting.Divisor(sum, ctx), sum.Delta)); // x ← x + β Σ p_i Δ_i
-
-    public Vector Model(ModelState server) => server.X;
 
     public Vector PersonalModel(Client client) => client.Theta;
 

@@ -7,7 +7,7 @@ namespace Starling.Algorithms.Federated;
 /// <param name="alpha">Learning rate α of that step.</param>
 /// <param name="weighting">How p_i is formed.</param>
 internal sealed class PerFedAvg(double alpha, Weighting weighting)
-    : IFederatedAlgorithm<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>, IStateReport<ModelState, None>
+    : AveragingServer<None>(weighting), IStateReport<ModelState, None>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "per_fedavg", "Per-FedAvg (first order)", "Fallah et al., NeurIPS 2020", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -36,13 +36,9 @@ internal sealed class PerFedAvg(double alpha, Weighting weighting)
         ],
     };
 
-    public ModelState Init(Problem problem) => new(problem.X0);
+    public override None InitClient(Problem problem, int client) => None.Value;
 
-    public None InitClient(Problem problem, int client) => None.Value;
-
-    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
-
-    public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
+    public override (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var x = down.X.Value;
         var (w, solver) = (x.Clone(), ctx.Solver());
@@ -60,13 +56,6 @@ internal sealed class PerFedAvg(double alpha, Weighting weighting)
         w.Add(-1, x);
         return (state, new(ctx.Pack(w)));
     }
-
-    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
-
-    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
-        new(Vector.Combine(1, server.X, 1 / weighting.Divisor(sum, ctx), sum.Delta));   // x ← x + Σ p_i Δ_i
-
-    public Vector Model(ModelState server) => server.X;
 
     public IEnumerable<StateValue> Report(ModelState server, None client, IObjective f, LocalContext ctx)
     {
