@@ -38,11 +38,6 @@ internal abstract class FieldCodec
     /// <summary>into ← into + value, returned; the vectors of <paramref name="into"/> are changed in place.</summary>
     public abstract object Add(object into, object value);
 
-    /// <summary>Calls back for every vector in the value.</summary>
-    public virtual void Visit(object value, Action<Vectors.Vector> visit)
-    {
-    }
-
     /// <summary>The value with every vector and every packet replaced.</summary>
     public virtual object Replace(object value, Func<object, object> with) => value;
 }

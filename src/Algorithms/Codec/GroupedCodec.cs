@@ -51,9 +51,6 @@ internal class GroupedCodec<T> : FieldCodec
         return new Grouped<T>([.. groups], [.. sums]);
     }
 
-    public override void Visit(object value, Action<Vector> visit) =>
-        Array.ForEach(((Grouped<T>)value).Values, each => _value.Visit(each, visit));
-
     public override object Replace(object value, Func<object, object> with) =>
         Create(((Grouped<T>)value).Groups, Array.ConvertAll(((Grouped<T>)value).Values, each => (T)_value.Replace(each, with)));
 

@@ -31,11 +31,5 @@ internal sealed class OptionalCodec(FieldCodec inner) : FieldCodec
     public override object Add(object into, object value) =>
         into is null ? value : value is null ? into : inner.Add(into, value);
 
-    public override void Visit(object value, Action<Vector> visit)
-    {
-        if (value is not null)
-            inner.Visit(value, visit);
-    }
-
     public override object Replace(object value, Func<object, object> with) => value is null ? null! : inner.Replace(value, with);
 }

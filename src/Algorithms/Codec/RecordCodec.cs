@@ -75,12 +75,6 @@ internal class RecordCodec : FieldCodec
         return Create(sums);
     }
 
-    public override void Visit(object value, Action<Vector> visit)
-    {
-        for (var i = 0; i < _fields.Length; i++)
-            _fields[i].Visit(Get(value, i), visit);
-    }
-
     public override object Replace(object value, Func<object, object> with)
     {
         // Most who call only look at the fields, once for every message: then there is nothing to build.

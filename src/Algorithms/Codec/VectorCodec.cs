@@ -34,8 +34,6 @@ internal sealed class VectorCodec : FieldCodec
         return into;
     }
 
-    public override void Visit(object value, Action<Vector> visit) => visit((Vector)value);
-
     public override object Replace(object value, Func<object, object> with) => with(value);
 }
 
@@ -79,8 +77,6 @@ internal sealed class VectorsCodec : FieldCodec
         return sum;
     }
 
-    public override void Visit(object value, Action<Vector> visit) => Array.ForEach((Vector[])value, visit);
-
     public override object Replace(object value, Func<object, object> with) =>
         Array.ConvertAll((Vector[])value, vector => (Vector)with(vector));
 }
@@ -99,12 +95,6 @@ internal sealed class PacketCodec : FieldCodec
 
     public override object Add(object into, object value) =>
         throw new NotSupportedException("Packets cannot be summed; return the decoded vectors from Contribute instead.");
-
-    public override void Visit(object value, Action<Vector> visit)
-    {
-        if (((Packet)value).IsDense)
-            visit(((Packet)value).Value);
-    }
 
     public override object Replace(object value, Func<object, object> with) => with(value);
 }

@@ -16,11 +16,7 @@ internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOpt
     public WireBuffer Encode(TDown down)
     {
         var finite = true;
-        Messages.Replace(down, leaf =>
-        {
-            finite &= Packet.IsFinite(leaf);
-            return leaf;
-        });
+        Messages.VisitLeaves(down, leaf => finite &= Packet.IsFinite(leaf));
         var message = Messages.Encode(down);
         message.IsKnownFinite = finite;
         return message;

@@ -32,11 +32,7 @@ internal sealed class SharedInbox(Inbound<WireBuffer>[] messages, object[] decod
             using var scope = new VectorScope();
             List<object> leaves = [];
             var message = codec.Decode(inbound.Message, like);
-            codec.Replace(message, leaf =>
-            {
-                leaves.Add(leaf);
-                return leaf;
-            });
+            codec.VisitLeaves(message, leaves.Add);
             if (!leaves.TrueForAll(leaf => leaf is Vector))
             {
                 inbox.Dispose();

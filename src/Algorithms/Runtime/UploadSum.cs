@@ -35,11 +35,10 @@ internal sealed class UploadSum<TUp, TPart>(
         var part = contribute(up, settings.ContextOf(round, []));      // the algorithm may reject the scalars in the message
         if (options.OpensOwnPackets)
             Parts.Visit(part, vectors.Take);
-        Messages.Replace(up.Message, leaf =>
+        Messages.VisitLeaves(up.Message, leaf =>
         {
             if (leaf is Vector || !options.OpensOwnPackets)
                 vectors.Take(leaf as Vector ?? ((Packet)leaf).Value);
-            return leaf;
         });
         return vectors.LargestNorm;
     }
