@@ -84,7 +84,7 @@ internal sealed class SharedInbox(Inbound<WireBuffer>[] messages, object[] decod
         {
             foreach (var average in _averages)
             {
-                if (AreSame(average.Terms, terms))
+                if (average.Terms.SequenceEqual(terms))
                     return average.Values;
             }
 
@@ -94,17 +94,6 @@ internal sealed class SharedInbox(Inbound<WireBuffer>[] messages, object[] decod
             _averages.Add((terms, SumWeighted(this, terms).ToArray()));
             return _averages[^1].Values;
         }
-    }
-
-    private static bool AreSame(Vector[] some, Vector[] others)
-    {
-        for (var i = 0; i < some.Length; i++)
-        {
-            if (!ReferenceEquals(some[i], others[i]))
-                return false;
-        }
-
-        return true;
     }
 }
 
