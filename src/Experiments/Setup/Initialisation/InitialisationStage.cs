@@ -10,8 +10,14 @@ internal sealed record InitialisationStage(Vector Start, ModelDescription Descri
     public static InitialisationStage Run(DataStage loaded, ModelStage model, ComputeTarget target)
     {
         var description = ModelDescription.From(model.Experiment, loaded.Data, model.Network);
-        var comparison = loaded.Pretrained is { } stored ? new StoredModelCheck(stored, description, model.Experiment) : null;
-        var (x0, data) = InitialParameters.Load(model.Experiment, model.Architecture, model.Parts, loaded.Data, comparison);
+        var check = loaded.Pretrained is { } stored ? new StoredModelCheck(stored, description, model.Experiment) : null;
+        var pretrained = new PretrainedTensors(model.Architecture.Levels?.Model ?? model.Architecture, new(model.Experiment.Seed));
+        check?.CheckData();
+        var x0 = InitialParameters.Create(model.Experiment, model.Architecture, model.Parts, pretrained);
+        check?.CheckModel(pretrained.HasNewHead);
+        var data = loaded.Data
+            .AddFindings(RunFinding.CreateAll(Severities.Note, Topics.Conversion, pretrained.Notes))
+            .AddNotes(check?.Notes ?? []);
         return new((model.Architecture.Place ?? target.Place)(x0), description, data);
     }
 }
