@@ -50,7 +50,7 @@ internal sealed class SharedInputs(string? output)
         return same is [var only] && PlugInCode.IsHash(only.Name) ? only.Name : null;
     }
 
-    private static FileHash ComputeHash(Action<Stream> write, Stream? copy)
+    public static FileHash ComputeHash(Action<Stream> write, Stream? copy)
     {
         using var content = new HashSink(copy);
         write(content);

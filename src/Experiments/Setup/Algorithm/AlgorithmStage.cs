@@ -22,7 +22,7 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
             Noise = new(AlgorithmFactory.Noise(experiment.Local.Privacy?.Section("noise"))),
         });
         runtime = SecureSetup.RuntimeOf(experiment, runtime, data.Partition);
-        SizeLimit.Check(experiment, model.Architecture, runtime);
+        SizeLimit.Check(experiment, model.Architecture, runtime.LeastSizes);
         BroadcastCheck.Check(experiment, runtime, clients.Participation);
         return new(experiment, problem, runtime, SecureSetup.RoundsOf(experiment, runtime, clients.Participation));
     }
