@@ -18,20 +18,8 @@ internal static class SharedFile
 
     /// <summary>Opens a file for reading, and lets others write, replace and delete it meanwhile.</summary>
     /// <exception cref="IOException">The file is missing or cannot be read.</exception>
-    public static FileStream OpenRead(string path)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            }
-            catch (Exception e) when (attempt < ReadAttempts && IsInUse(e, path))
-            {
-                Pause();
-            }
-        }
-    }
+    public static FileStream OpenRead(string path) =>
+        Open(path, new() { Share = FileShare.ReadWrite | FileShare.Delete }, ReadAttempts, e => IsInUse(e, path));
 
     /// <summary>Reads a whole file; see <see cref="OpenRead"/>.</summary>
     public static byte[] ReadAllBytes(string path)
@@ -56,17 +44,7 @@ internal static class SharedFile
         var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.None };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return new(path, options);
-            }
-            catch (IOException) when (attempt < LockAttempts && File.Exists(path))
-            {
-                Pause();
-            }
-        }
+        return Open(path, options, LockAttempts, e => e is IOException && File.Exists(path));
     }
 
     /// <summary>Whether a file could not be opened because another holder has locked it.</summary>
@@ -91,6 +69,21 @@ internal static class SharedFile
             {
                 if (attempt == ReplaceAttempts)
                     throw new IOException($"{target} is read-only, or open in another program. Close that program and try again.", e);
+                Pause();
+            }
+        }
+    }
+
+    private static FileStream Open(string path, FileStreamOptions options, int attempts, Predicate<Exception> isTransient)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return new(path, options);
+            }
+            catch (Exception e) when (attempt < attempts && isTransient(e))
+            {
                 Pause();
             }
         }
