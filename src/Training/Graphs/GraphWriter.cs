@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using Starling.Training.Graphs.Nodes;
 
 namespace Starling.Training.Graphs;
@@ -7,63 +7,33 @@ namespace Starling.Training.Graphs;
 internal static class GraphWriter
 {
     /// <exception cref="NotSupportedException">The graph has a constant, or an operator that no built-in model uses.</exception>
-    public static string Write(LayerGraph graph)
+    public static string Write(LayerGraph graph) => JsonSerializer.Serialize(new
     {
-        var root = new JsonObject
-        {
-            ["format"] = GraphReader.Format,
-            ["input"] = WriteIntegers(graph.Input),
-            ["parameters"] = WriteShapes(graph.Layout.Slots.Take(graph.ParameterCount)),
-            ["buffers"] = WriteShapes(graph.Layout.Slots.Skip(graph.ParameterCount)),
-            ["constants"] = new JsonObject(),
-            ["training"] = WriteProgram(graph.Training),
-            ["evaluation"] = WriteProgram(graph.Evaluation),
-            ["frozen"] = WriteProgram(graph.Frozen),
-        };
-        return root.ToJsonString();
-    }
+        format = GraphReader.Format,
+        input = graph.Input,
+        parameters = graph.Layout.Slots.Take(graph.ParameterCount).ToDictionary(slot => slot.Name, slot => slot.Shape),
+        buffers = graph.Layout.Slots.Skip(graph.ParameterCount).ToDictionary(slot => slot.Name, slot => slot.Shape),
+        constants = new { },
+        training = WriteProgram(graph.Training),
+        evaluation = WriteProgram(graph.Evaluation),
+        frozen = WriteProgram(graph.Frozen),
+    });
 
-    private static JsonArray WriteIntegers(IEnumerable<int> values) => [.. values.Select(value => (JsonNode)value)];
-
-    private static JsonObject WriteShapes(IEnumerable<TensorSlot> slots)
-    {
-        var shapes = new JsonObject();
-        foreach (var slot in slots)
-            shapes[slot.Name] = WriteIntegers(slot.Shape);
-        return shapes;
-    }
-
-    private static JsonObject WriteProgram(GraphProgram program)
+    private static object WriteProgram(GraphProgram program)
     {
         Operand?[] outputs = [program.Scores, program.Representation];
-        return new()
-        {
-            ["nodes"] = new JsonArray([.. program.Nodes.Select(WriteNode)]),
-            ["outputs"] = WriteIntegers(outputs.OfType<Operand>().Select(output => output.Index)),
-        };
+        return new { nodes = program.Nodes.Select(WriteNode), outputs = outputs.OfType<Operand>().Select(output => output.Index) };
     }
 
-    private static JsonObject WriteNode(Node node)
+    private static Dictionary<string, object?> WriteNode(Node node)
     {
-        var written = new JsonObject();
-        foreach (var (key, value) in node.Operator.ListAttributes())
-            written[key] = WriteAttribute(value);
-        written["inputs"] = new JsonArray([.. node.Inputs.Select(WriteOperand)]);
-        written["shape"] = WriteIntegers(node.Shape.ToTorch(-1).Select(size => (int)size));
+        var written = node.Operator.ListAttributes().ToDictionary();
+        written["inputs"] = node.Inputs.Select(WriteOperand).ToArray();
+        written["shape"] = node.Shape.ToTorch(-1);
         return written;
     }
 
-    private static JsonNode? WriteAttribute(object? value) => value switch
-    {
-        null => null,
-        string text => text,
-        bool flag => flag,
-        int[] values => WriteIntegers(values),
-        float number => number,
-        _ => Convert.ToDouble(value, CultureInfo.InvariantCulture),
-    };
-
-    private static JsonNode? WriteOperand(Operand? operand) => operand?.Kind switch
+    private static object? WriteOperand(Operand? operand) => operand?.Kind switch
     {
         null => null,
         OperandKind.Value => operand.Index,
