@@ -92,7 +92,7 @@ internal sealed class ResNetGraph
             x = program.Add(relu, program.Add(new AddOperator(), branch, shortcut));
         }
 
-        var features = program.Add(new MeanOperator([2, 3], keepsAxes: false), x);
+        var features = program.Add(new SumOperator([2, 3], keepsAxes: false, takesMean: true), x);
         var scores = program.Add(new LinearOperator(), features, _tensors["fc.weight"], _tensors["fc.bias"]);
         return program.Build(scores, features);
     }

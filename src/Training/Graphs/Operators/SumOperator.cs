@@ -5,16 +5,17 @@ using Tensor = TorchSharp.torch.Tensor;
 
 namespace Starling.Training.Graphs.Operators;
 
-/// <summary>The sum over some axes.</summary>
+/// <summary>The sum or the mean over some axes.</summary>
 /// <param name="axes">The axes, in ascending order.</param>
 /// <param name="keepsAxes">Whether they stay, with length 1.</param>
-internal class SumOperator(int[] axes, bool keepsAxes) : Operator
+/// <param name="takesMean">Whether the sum is divided by the number of its terms.</param>
+internal sealed class SumOperator(int[] axes, bool keepsAxes, bool takesMean) : Operator
 {
-    protected int[] Axes => axes;
+    public static SumOperator Read(Attributes attributes, bool takesMean) =>
+        new(attributes.ReadIntegers("axes", min: 0), attributes.ReadBoolean("keep"), takesMean);
 
-    protected bool KeepsAxes => keepsAxes;
-
-    public static SumOperator Read(Attributes attributes) => new(attributes.ReadIntegers("axes", min: 0), attributes.ReadBoolean("keep"));
+    public override (string Key, object? Value)[] ListAttributes() =>
+        [("op", takesMean ? "mean" : "sum"), ("axes", axes), ("keep", keepsAxes)];
 
     public override ValueShape InferShape(IReadOnlyList<Operand?> inputs)
     {
@@ -28,20 +29,29 @@ internal class SumOperator(int[] axes, bool keepsAxes) : Operator
         return x.WithSizes(x.Sizes.Where((_, axis) => !axes.Contains(axis)));
     }
 
-    public override void Lower<F>(Node node, Lowering lowering) => LowerSum<F>(node, lowering, divisor: 1);
-
-    public override Tensor ApplyTorch(Node node, TorchCall call) => call.Input.sum([.. axes.Select(axis => (long)axis)], keepsAxes);
-
-    protected void LowerSum<F>(Node node, Lowering lowering, int divisor)
-        where F : struct, IFloats<F>
+    public override void Lower<F>(Node node, Lowering lowering)
     {
+        var x = node.Input.Shape;
+        if (takesMean && axes[0] == 2 && axes.Length == x.Rank - 2)
+        {
+            GlobalAverageLayer<F>.Lower(node, lowering);
+            return;
+        }
+
         var input = lowering.Read(node.Input);
         var output = lowering.CreateResult(node, keepsAxes ? input.Layout : ValueLayout.Plain);
         var view = StridedView.Broadcast(output, output.Shape.Rank);
         var strides = view.Strides.ToList();
         foreach (var axis in keepsAxes ? [] : axes)
             strides.Insert(axis, 0);
+        var divisor = takesMean ? x.Size / node.Shape.Size : 1;
         lowering.Add(new SumLayer<F>(output, input, view with { Strides = [.. strides] }, divisor));
+    }
+
+    public override Tensor ApplyTorch(Node node, TorchCall call)
+    {
+        long[] dimensions = [.. axes.Select(axis => (long)axis)];
+        return takesMean ? call.Input.mean(dimensions, keepsAxes) : call.Input.sum(dimensions, keepsAxes);
     }
 }
 

@@ -1,29 +1,8 @@
 using System.Numerics.Tensors;
 using Starling.Training.Graphs.Nodes;
 using Starling.Training.Networks.Residual;
-using Tensor = TorchSharp.torch.Tensor;
 
 namespace Starling.Training.Graphs.Operators;
-
-/// <summary>The mean over some axes.</summary>
-internal sealed class MeanOperator(int[] axes, bool keepsAxes) : SumOperator(axes, keepsAxes)
-{
-    public static new MeanOperator Read(Attributes attributes) =>
-        new(attributes.ReadIntegers("axes", min: 0), attributes.ReadBoolean("keep"));
-
-    public override (string Key, object? Value)[] ListAttributes() => [("op", "mean"), ("axes", Axes), ("keep", KeepsAxes)];
-
-    public override void Lower<F>(Node node, Lowering lowering)
-    {
-        var x = node.Input.Shape;
-        if (Axes[0] == 2 && Axes.Length == x.Rank - 2)
-            GlobalAverageLayer<F>.Lower(node, lowering);
-        else
-            LowerSum<F>(node, lowering, divisor: x.Size / node.Shape.Size);
-    }
-
-    public override Tensor ApplyTorch(Node node, TorchCall call) => call.Input.mean([.. Axes.Select(axis => (long)axis)], KeepsAxes);
-}
 
 /// <summary>The mean of each channel over all positions, which are added in order. The input has its channels last.</summary>
 internal sealed unsafe class GlobalAverageLayer<F>(Value output, Value input) : GraphLayer(output, input)
