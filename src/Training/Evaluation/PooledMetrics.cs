@@ -57,7 +57,7 @@ internal sealed class PooledMetrics(IReadOnlyList<Metric> metrics, int classes)
 
         var hasR2 = metrics.Contains(TestMetrics.R2);
         return new(
-            OutcomeLength > 0 ? CountOutcomes(test.Confusion) : [],
+            OutcomeLength > 0 ? test.Confusion.Outcomes : [],
             CountScores(test),
             hasR2 || metrics.Contains(TestMetrics.Rmse) ? errors.Sum(error => error * error) : 0,
             metrics.Contains(TestMetrics.Mae) ? errors.Sum(Math.Abs) : 0,
@@ -138,25 +138,6 @@ internal sealed class PooledMetrics(IReadOnlyList<Metric> metrics, int classes)
         if (!metrics.Contains(TestMetrics.Auc))
             return 0;
         return classes == 2 ? 1 : classes;
-    }
-
-    private long[] CountOutcomes(ConfusionMatrix confusion)
-    {
-        var outcomes = new long[OutcomeLength];
-        foreach (var (cell, count) in confusion.Counts.Index())
-        {
-            var (actual, predicted) = Math.DivRem(cell, classes);
-            if (actual == predicted)
-            {
-                outcomes[3 * actual] += count;
-                continue;
-            }
-
-            outcomes[(3 * predicted) + 1] += count;
-            outcomes[(3 * actual) + 2] += count;
-        }
-
-        return outcomes;
     }
 
     private long[] CountScores(TestResults test)
