@@ -3,19 +3,6 @@ namespace Starling.Training.Models;
 /// <summary>What follows for a model from buffers behind its parameters.</summary>
 internal static class ModuleBuffers
 {
-    /// <summary>Returns a regulariser of the whole model that sees only the first <paramref name="parameters"/> numbers.</summary>
-    public static Regulariser OfParameters(this Regulariser r, int parameters) => new(
-        x =>
-        {
-            using var scope = new VectorScope();
-            return r.Value(x.Slice(0, parameters));
-        },
-        (x, into) =>
-        {
-            using var scope = new VectorScope();
-            r.AddGradient(x.Slice(0, parameters), into.Slice(0, parameters));
-        });
-
     /// <summary>Returns a buffer as the state dict has it: counters are int64, and all others float32.</summary>
     public static SafeTensor Saved(this ChangingBuffer buffer, SafeTensor values) => !buffer.IsCounter ? values : values with
     {
