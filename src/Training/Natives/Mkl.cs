@@ -4,7 +4,7 @@ namespace Starling.Training.Natives;
 /// Intel's Math Kernel Library (MKL), which libtorch for Linux is linked with. It is set to one thread and reproducible results: else the
 /// bits of torch's products depend on the operands' alignment. That must come before its first computation.
 /// </summary>
-internal sealed unsafe class Mkl
+internal static unsafe class Mkl
 {
     // Of mkl_cbwr_set: the fastest instructions of this CPU, the same ones for every call.
     private const int Reproducible = 2;
@@ -16,33 +16,30 @@ internal sealed unsafe class Mkl
         "AVX-512-E1",
     ];
 
-    private static readonly Lazy<Mkl?> _shared = new(TryLoad);
+    private static readonly Lazy<string?> _signature = new(Configure);
 
-    private readonly nint _library;
+    /// <summary>
+    /// Name, version and the instructions that it uses here, for example MKL 2024.2 AVX-512; null where libtorch does not pass it on. The
+    /// first call loads the library and sets it up.
+    /// </summary>
+    public static string? Signature => _signature.Value;
 
-    private Mkl(nint library)
+    private static string? Configure()
     {
-        _library = library;
+        if (!OperatingSystem.IsLinux() || NativeFiles.Find("libtorch_cpu.so") is not { } path)
+            return null;
+        if (!NativeLibrary.TryLoad(path, out var library) || !NativeLibrary.TryGetExport(library, "mkl_serv_cbwr_set", out _))
+            return null;
         ((delegate* unmanaged<int, void>)Export("mkl_serv_set_num_threads"))(1);
         var isReproducible = ((delegate* unmanaged<int, int>)Export("mkl_serv_cbwr_set"))(Reproducible) == 0;
         var branch = ((delegate* unmanaged<int>)Export("mkl_serv_cbwr_get_auto_branch"))();
         Version version;
         ((delegate* unmanaged<Version*, void>)Export("mkl_serv_get_version"))(&version);
         var instructions = _branches.ElementAtOrDefault(branch) is { Length: > 0 } name ? name : $"branch {branch}";
-        Signature = $"MKL {version.Major}.{version.Update} {instructions}{(isReproducible ? "" : " not reproducible")}";
+        return $"MKL {version.Major}.{version.Update} {instructions}{(isReproducible ? "" : " not reproducible")}";
+
+        nint Export(string symbol) => NativeLibrary.GetExport(library, symbol);
     }
-
-    /// <summary>The library of this process, loaded and set up by the first call; null where libtorch does not pass it on.</summary>
-    public static Mkl? Shared => _shared.Value;
-
-    /// <summary>Name, version and the instructions that it uses here, for example MKL 2024.2 AVX-512.</summary>
-    public string Signature { get; }
-
-    private nint Export(string name) => NativeLibrary.GetExport(_library, name);
-
-    private static Mkl? TryLoad() =>
-        OperatingSystem.IsLinux() && NativeFiles.Find("libtorch_cpu.so") is { } path && NativeLibrary.TryLoad(path, out var library)
-        && NativeLibrary.TryGetExport(library, "mkl_serv_cbwr_set", out _) ? new(library) : null;
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Version

@@ -11,7 +11,7 @@ internal static partial class TorchRuntime
     private static readonly Lazy<string> _signature = new(() =>
     {
         // MKL's setting holds only before its first product.
-        var mkl = Mkl.Shared is { } library ? $", {library.Signature}" : "";
+        var mkl = Mkl.Signature is { } signature ? $", {signature}" : "";
         if (Libtorch.Fault is { } fault)
             throw new InputException($"model.kind: this model requires torch, but {fault}");
         torch.set_num_threads(1);

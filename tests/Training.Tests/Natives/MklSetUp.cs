@@ -6,5 +6,5 @@ namespace Starling.Training.Tests.Natives;
 internal static class MklSetUp
 {
     [ModuleInitializer]
-    public static void MakeReproducible() => _ = Mkl.Shared;
+    public static void MakeReproducible() => _ = Mkl.Signature;
 }
