@@ -31,7 +31,7 @@ internal sealed class ClientNetwork(PythonProgram program, PythonModel model, in
         var seed = (uint)ctx.Key.Stream(Purpose.Python).NextUInt64();
         var config = new { round = ctx.Round, client = ctx.Client, rate = fit.Rates[0], seed };
         process.Train(() => process.Ask(WorkerCall.FitClient(_samples.Count, config)), ctx.Cancellation);
-        y.Set(process.Read(1, y));
+        process.ViewVector(1).CopyTo(y.Writable);
         return true;
     });
 
@@ -59,7 +59,7 @@ internal sealed class ClientNetwork(PythonProgram program, PythonModel model, in
     private void Send(PythonProcess process, Vector x, LoadedSamples samples, int results)
     {
         process.Prepare(model, dim, vectors: 2, Math.Max(samples.Inputs.Length, results));
-        process.Write(0, x);
+        process.Write(0, x.Values);
         process.Write(process.Samples, samples.Inputs);
     }
 }

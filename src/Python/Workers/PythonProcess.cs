@@ -230,24 +230,6 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     public void Write<T>(long place, ReadOnlySpan<T> numbers)
         where T : unmanaged => _arena!.Write(place, numbers);
 
-    /// <summary>Writes a vector at its number.</summary>
-    public void Write(int vector, Vector x) => Write((long)vector * _dim, x.Storage is FlatStorage ? x.Values : x.ToArray());
-
-    /// <summary>A new vector with what stands at a number.</summary>
-    public Vector Read(int vector, Vector like)
-    {
-        if (like.Storage is not FlatStorage)
-        {
-            var values = new float[like.Length];
-            Read((long)vector * _dim, values);
-            return like.Like(values);
-        }
-
-        var x = like.Empty();
-        Read((long)vector * _dim, x.Writable);
-        return x;
-    }
-
     /// <summary>Returns the vector at a number without copying it. It is valid until the next call.</summary>
     public ReadOnlySpan<float> ViewVector(int vector) => _arena!.GetSpan<float>((long)vector * _dim, _dim);
 
