@@ -53,7 +53,7 @@ internal sealed class LargeRecords(NpgsqlDataSource source, int most, int piece)
         using var transaction = connection.BeginTransaction(IsolationLevel.RepeatableRead);
         using var command = PostgresRecordStore.Command(
             connection, "SELECT octet_length(content), substring(content, 1, $5) FROM starling_row" + PostgresRecordStore.Where, key);
-        command.Parameters.Add(new() { Value = RecordFormat.HeadBytes });
+        command.Bind(RecordFormat.HeadBytes);
         int length;
         byte[] head;
         using (var reader = command.ExecuteReader())
@@ -88,8 +88,7 @@ internal sealed class LargeRecords(NpgsqlDataSource source, int most, int piece)
         {
             var length = Math.Min(piece, value.Length - at);
             using var add = PostgresRecordStore.Command(connection, "INSERT INTO starling_piece VALUES ($1, $2, $3, $4, $5, $6)", key);
-            add.Parameters.Add(new() { Value = number });
-            add.Parameters.Add(new() { Value = value.Slice(at, length).ToArray() });
+            add.Bind(number).Bind(value.Slice(at, length).ToArray());
             Allow(add, length);
             add.ExecuteNonQuery();
             at += length;
@@ -102,8 +101,7 @@ internal sealed class LargeRecords(NpgsqlDataSource source, int most, int piece)
         for (var number = 0; ; number++)
         {
             using var next = PostgresRecordStore.Command(
-                connection, "SELECT content FROM starling_piece" + PostgresRecordStore.Where + " AND number = $5", key);
-            next.Parameters.Add(new() { Value = number });
+                connection, "SELECT content FROM starling_piece" + PostgresRecordStore.Where + " AND number = $5", key).Bind(number);
             if (next.ExecuteScalar() is not byte[] content)
                 yield break;
             yield return content;
@@ -116,9 +114,7 @@ internal sealed class LargeRecords(NpgsqlDataSource source, int most, int piece)
         {
             using var next = PostgresRecordStore.Command(
                 connection, "SELECT substring(content, $5, $6) FROM starling_row" + PostgresRecordStore.Where, key);
-            next.Parameters.Add(new() { Value = at + 1 });
-            next.Parameters.Add(new() { Value = piece });
-            yield return (byte[])next.ExecuteScalar()!;
+            yield return (byte[])next.Bind(at + 1).Bind(piece).ExecuteScalar()!;
         }
     }
 }

@@ -11,10 +11,16 @@ internal sealed class PostgresRecordStore(
     private const string Into = "INSERT INTO starling_row (experiment, kind, owner, round, content) ";
     private const string OnConflict = " ON CONFLICT (experiment, kind, owner, round) DO ";
     private const string Replace = "UPDATE SET content = excluded.content";
-    internal const string Where = " WHERE experiment = $1 AND kind = $2 AND owner = $3 AND round = $4";
+    private const string WhereTable = " WHERE experiment = $1 AND kind = $2";
+    internal const string Where = WhereTable + " AND owner = $3 AND round = $4";
     private const string Insert = Into + "VALUES ($1, $2, $3, $4, $5)" + OnConflict;
     private const string InsertMany =
         Into + "SELECT $1, $2, $3, $4 + number - 1, value FROM unnest($5) WITH ORDINALITY AS given (value, number)";
+
+    // One statement that deletes many gigabytes would time out on every attempt.
+    private const int MaxBatchRows = 5000;
+    private const int MaxBatchBytes = 128 << 20;
+
     private readonly LargeRecords _large = new(source, most, piece);
     private readonly ConnectionPool _pool = new(source);
 
@@ -36,8 +42,7 @@ internal sealed class PostgresRecordStore(
                 return _large.Write(with, content, connection => InsertAll(connection, first, records));
             using var command = Command(
                 $"WITH added AS ({InsertMany}) {Into}VALUES ($6, $7, $8, $9, $10 || $11){OnConflict}{Replace}", first);
-            command.Parameters.Add(new() { Value = records });
-            AddKey(command, with);
+            command.Bind(records).BindKey(with);
             return ExecuteWithValue(command, content) == 1;
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UniqueViolation)
@@ -107,9 +112,8 @@ internal sealed class PostgresRecordStore(
         using var turn = _pool.TakeTurn();
 
         // Of a larger row, this is its beginning.
-        using (var command = Command("SELECT octet_length(content), substring(content, 1, $5) FROM starling_row" + Where, key))
+        using (var command = Command("SELECT octet_length(content), substring(content, 1, $5) FROM starling_row" + Where, key).Bind(piece))
         {
-            command.Parameters.Add(new() { Value = piece });
             using var reader = command.ExecuteReader();
             if (!reader.Read())
                 return null;
@@ -128,7 +132,7 @@ internal sealed class PostgresRecordStore(
         using var command = Command(
             "SELECT round FROM starling_row WHERE experiment = $1 AND kind = $2 AND owner = $3 AND round >= $4 ORDER BY round",
             new(experiment, table, owner));
-        return [.. BulkRecords.ReadColumn<int>(command)];
+        return [.. command.ReadColumn<int>()];
     }
 
     public int FindLastCommit(string experiment)
@@ -150,19 +154,24 @@ internal sealed class PostgresRecordStore(
     public void DeleteAll(string experiment, Table table)
     {
         using var turn = _pool.TakeTurn();
-        BulkRecords.DeleteAll(source, experiment, table);
+
+        // Pieces go first, because only the rows show what is left to delete after a crash.
+        DeleteInBatches("starling_piece", experiment, table);
+        DeleteInBatches("starling_row", experiment, table);
     }
 
     public IReadOnlyList<Table> Tables(string experiment)
     {
         using var turn = _pool.TakeTurn();
-        return BulkRecords.ListTables(source, experiment);
+        using var command = source.CreateCommand("SELECT DISTINCT kind FROM starling_row WHERE experiment = $1 ORDER BY kind");
+        return [.. command.Bind(ExperimentId.Require(experiment)).ReadColumn<short>().Select(kind => (Table)kind)];
     }
 
     public IEnumerable<byte[]> ReadPrefixes(string experiment, Table table, int length)
     {
         using var turn = _pool.TakeTurn();
-        foreach (var prefix in BulkRecords.ReadPrefixes(source, experiment, table, length))
+        using var command = source.CreateCommand("SELECT substring(content, 1, $3) FROM starling_row" + WhereTable);
+        foreach (var prefix in command.BindTable(experiment, table).Bind(length).ReadColumn<byte[]>())
             yield return prefix;
     }
 
@@ -170,20 +179,15 @@ internal sealed class PostgresRecordStore(
     {
         using var turn = _pool.TakeTurn();
         using var command = source.CreateCommand("SELECT experiment FROM starling_row WHERE kind = $1 ORDER BY experiment COLLATE \"C\"");
-        command.Parameters.Add(new() { Value = (short)table });
-        return [.. BulkRecords.ReadColumn<string>(command)];
+        return [.. command.Bind((short)table).ReadColumn<string>()];
     }
 
     /// <summary>The whole content of a row.</summary>
     internal static byte[] Content(ReadOnlySpan<byte> value) => [.. RecordFormat.Head(value), .. value];
 
     /// <summary>A statement about a row, whose key is parameters 1 to 4.</summary>
-    internal static NpgsqlCommand Command(NpgsqlConnection connection, string sql, RecordKey key)
-    {
-        var command = new NpgsqlCommand(sql, connection);
-        AddKey(command, key);
-        return command;
-    }
+    internal static NpgsqlCommand Command(NpgsqlConnection connection, string sql, RecordKey key) =>
+        new NpgsqlCommand(sql, connection).BindKey(key);
 
     // The last two parameters are a record's head and its value. The value is sent from where it is, because it may be very large.
     private static unsafe int ExecuteWithValue(NpgsqlCommand command, ReadOnlySpan<byte> value)
@@ -200,8 +204,7 @@ internal sealed class PostgresRecordStore(
 
     private static bool InsertAll(NpgsqlConnection connection, RecordKey first, byte[][] records)
     {
-        using var command = Command(connection, InsertMany, first);
-        command.Parameters.Add(new() { Value = records });
+        using var command = Command(connection, InsertMany, first).Bind(records);
         return command.ExecuteNonQuery() == records.Length;
     }
 
@@ -215,18 +218,23 @@ internal sealed class PostgresRecordStore(
 
     private static NpgsqlParameter Parameter(byte[] content) => new() { Value = content, NpgsqlDbType = NpgsqlDbType.Bytea };
 
-    private NpgsqlCommand Command(string sql, RecordKey key)
-    {
-        var command = source.CreateCommand(sql);
-        AddKey(command, key);
-        return command;
-    }
+    private NpgsqlCommand Command(string sql, RecordKey key) => source.CreateCommand(sql).BindKey(key);
 
-    private static void AddKey(NpgsqlCommand command, RecordKey key)
+    private void DeleteInBatches(string relation, string experiment, Table table)
     {
-        command.Parameters.Add(new() { Value = ExperimentId.Require(key.Experiment) });
-        command.Parameters.Add(new() { Value = (short)key.Table });
-        command.Parameters.Add(new() { Value = key.Owner });
-        command.Parameters.Add(new() { Value = key.Round });
+        var sql = $"""
+            WITH sized AS (SELECT ctid AS place, octet_length(content) AS bytes FROM {relation}{WhereTable} LIMIT {MaxBatchRows}),
+            summed AS (SELECT place, sum(bytes) OVER (ORDER BY place) - bytes AS earlier FROM sized),
+            deleted AS (DELETE FROM {relation}{WhereTable} AND ctid = ANY(ARRAY(SELECT place FROM summed WHERE earlier < {MaxBatchBytes})))
+            SELECT count(*) FROM sized
+            """;
+        long found;
+        do
+        {
+            using var command = source.CreateCommand(sql).BindTable(experiment, table);
+            LargeRecords.Allow(command, LargeRecords.MostInRow);
+            found = (long)command.ExecuteScalar()!;
+        }
+        while (found > 0);
     }
 }

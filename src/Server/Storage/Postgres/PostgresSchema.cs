@@ -41,8 +41,7 @@ internal static partial class PostgresSchema
     {
         string[] tables = [.. Scripts.SelectMany(script => CreatedTable().Matches(script)).Select(match => match.Groups[1].Value)];
         using var command = source.CreateCommand(
-            "SELECT bool_and(coalesce(has_table_privilege(to_regclass(name), 'SELECT'), false)) FROM unnest($1) AS name");
-        command.Parameters.Add(new() { Value = tables });
+            "SELECT bool_and(coalesce(has_table_privilege(to_regclass(name), 'SELECT'), false)) FROM unnest($1) AS name").Bind(tables);
         return command.ExecuteScalar() is true;
     }
 
@@ -53,10 +52,9 @@ internal static partial class PostgresSchema
     {
         using var connection = source.OpenConnection();
         using var transaction = connection.BeginTransaction();
-        using (var hold = new NpgsqlCommand("SELECT pg_advisory_xact_lock($1)", connection, transaction))
+        using (var hold = new NpgsqlCommand("SELECT pg_advisory_xact_lock($1)", connection, transaction).Bind(Lock))
         {
             hold.CommandTimeout = MaxSecondsToWait;
-            hold.Parameters.Add(new() { Value = Lock });
             hold.ExecuteNonQuery();
         }
 

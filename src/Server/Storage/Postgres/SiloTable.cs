@@ -15,8 +15,7 @@ internal static class SiloTable
     /// <remarks>All clusters of the database count, because they share its tables.</remarks>
     public static string? FindOtherBuilds(NpgsqlDataSource source)
     {
-        using var command = source.CreateCommand(OtherBuilds);
-        command.Parameters.Add(new() { Value = NameSuffix });
+        using var command = source.CreateCommand(OtherBuilds).Bind(NameSuffix);
         try
         {
             return command.ExecuteScalar() as string;
