@@ -172,16 +172,14 @@ internal sealed class ClientSession : IDisposable
             throw Incoming.Violation("The hash of a plug-in must have 64 lower-case hexadecimal digits.");
         if (Lacking(ready) is [_, ..] keys)
         {
-            throw new RpcException(new(
-                StatusCode.FailedPrecondition,
-                $"This experiment requires {string.Join(", ", keys)}, which this client does not support; update the client."));
+            throw Incoming.Refusal(
+                $"This experiment requires {string.Join(", ", keys)}, which this client does not support; update the client.");
         }
 
         if (Slot.Setup.Samples(Slot.Client) is { } sent && sent != ready.Samples)
         {
-            throw new RpcException(new(
-                StatusCode.FailedPrecondition,
-                $"With federation.test_bed, this client must train on the server's {sent} samples, but it reports {ready.Samples}."));
+            throw Incoming.Refusal(
+                $"With federation.test_bed, this client must train on the server's {sent} samples, but it reports {ready.Samples}.");
         }
 
         if (Slot.IsSecure)

@@ -17,8 +17,6 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         return IsExternal(submission, hello.Client) && (submission.FindSiteName((int)hello.Client) ?? caller.Name) == caller.Name;
     }
 
-    private static RpcException Error(StatusCode code, string why) => new(new(code, why));
-
     private string OnlyOne()
     {
         List<string> runnable = [];
@@ -38,8 +36,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         {
             1 => waiting[0],
             0 => throw new NoExperimentException(isFollower: false),
-            _ => throw Error(
-                StatusCode.FailedPrecondition,
+            _ => throw Incoming.Refusal(
                 $"Several experiments are waiting for clients ({string.Join(", ", waiting)}); specify which one to join."),
         };
     }

@@ -121,8 +121,7 @@ internal sealed class FederationService(
     {
         if (hello.Protocol != Protocol)
         {
-            throw Error(
-                StatusCode.FailedPrecondition,
+            throw Incoming.Refusal(
                 $"The server uses protocol version {Protocol}, but the client uses version {hello.Protocol}; update the older one.");
         }
 
@@ -135,7 +134,7 @@ internal sealed class FederationService(
             throw Error(StatusCode.NotFound, "There is no such experiment; run `starling list` to see all experiments.");
 
         if (!choice.IsInvited(submission))
-            throw Error(StatusCode.FailedPrecondition, $"Experiment {id}: federation.sites does not name this token; use the invited one.");
+            throw Incoming.Refusal($"Experiment {id}: federation.sites does not name this token; use the invited one.");
 
         // An experiment that is over is not loaded: its inputs may be gone, and its code must not run again.
         if (await ReadStatus(id) is { IsActive: false } status)
@@ -150,7 +149,7 @@ internal sealed class FederationService(
             return CreateAdmission(slot, await ReadStatus(id));
         await SiteRefusals.RecordRejection(slot, unsupported);
         if (isNamed || !hello.Follow)
-            throw Error(StatusCode.FailedPrecondition, unsupported);
+            throw Incoming.Refusal(unsupported);
 
         // A follower that is rejected before a Welcome cannot skip the experiment, and would stop.
         hello.Skipped.Add(id);
@@ -174,7 +173,7 @@ internal sealed class FederationService(
             return;
         var found = client < simulated ? $"Client {client} is simulated" : $"There is no client {client}";
         var why = simulated < clients ? $"{found}; external clients are {simulated} to {clients - 1}." : "All its clients are simulated.";
-        throw Error(StatusCode.FailedPrecondition, $"Experiment {id}: {why}");
+        throw Incoming.Refusal($"Experiment {id}: {why}");
     }
 
     private static RpcException Error(StatusCode code, string why) => new(new(code, why));
@@ -287,6 +286,9 @@ internal static class Incoming
 
     /// <summary>The exception that ends the stream of a client that violated the protocol.</summary>
     public static RpcException Violation(string message) => new(new Status(StatusCode.InvalidArgument, message));
+
+    /// <summary>Creates the error for a client that follows the protocol, but cannot take part in the experiment.</summary>
+    public static RpcException Refusal(string message) => new(new Status(StatusCode.FailedPrecondition, message));
 
     /// <summary>Whether a status of reading a stream means that the client violated the protocol, rather than disconnected.</summary>
     public static bool IsViolation(StatusCode code) =>

@@ -13,10 +13,7 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
         if (ready.LeastSum is not (0 or (>= SecureTerms.LeastClients and <= SecureTerms.MostHolders)))
             throw Incoming.Violation($"Ready.least_sum is {ready.LeastSum}; 0 and 3 to 151 are allowed.");
         if (ready.Evaluates)
-        {
-            throw new RpcException(new(
-                StatusCode.FailedPrecondition, "This experiment uses secure_aggregation, but metrics are not masked; do not evaluate."));
-        }
+            throw Incoming.Refusal("This experiment uses secure_aggregation, but metrics are not masked; do not evaluate.");
 
         var grid = slot.Setup.Runtime.SecureSum!.Grid;
         var most = Math.Min(grid.Participants, slot.Setup.ExternalClients);
@@ -27,7 +24,7 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
                 + $"{most} external clients."
             : null;
         if (why is not null)
-            throw new RpcException(new(StatusCode.FailedPrecondition, why));
+            throw Incoming.Refusal(why);
     }
 
     /// <summary>Looks into a reply of the right length. Only keys show anything: one that is no key would make all others refuse.</summary>

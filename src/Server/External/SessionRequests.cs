@@ -153,7 +153,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
         if (failure.Order == _number && _order is { } order && _answer is null)
             await Reject(order, failure.Order, problem, SecureReplies.Read(failure));
         if (failure.LostState)
-            throw new RpcException(new(StatusCode.FailedPrecondition, SiteRefusals.LostState));
+            throw Incoming.Refusal(SiteRefusals.LostState);
     }
 
     public void Dispose()

@@ -13,9 +13,8 @@ internal static class SiteRegistration
         // Sites evaluate a model before its commit. After a crash, they would get it again with other noise, which ε does not cover.
         if (ready.Evaluates && slot.Setup.Privacy is { HasSecretNoise: true } privacy && privacy.After(1) is not null)
         {
-            throw new RpcException(new(
-                StatusCode.FailedPrecondition,
-                "This experiment reports an epsilon, which does not cover evaluations at sites; join without test data."));
+            throw Incoming.Refusal(
+                "This experiment reports an epsilon, which does not cover evaluations at sites; join without test data.");
         }
 
         var round = store.RoundsFinished(slot.Experiment.Id) + 1;
@@ -44,7 +43,7 @@ internal static class SiteRegistration
     {
         const int half = BlobLimits.HashBytes;
         if (ready.HasOtherColumns)
-            throw RejectColumns("Your table has none of the experiment's columns; rename its columns.");
+            throw Incoming.Refusal("Your table has none of the experiment's columns; rename its columns.");
         var hashes = ready.ColumnHashes.Span;
         if (hashes.IsEmpty)
             return;
@@ -53,14 +52,12 @@ internal static class SiteRegistration
         var own = new SiteColumns(slot.Client, Convert.ToHexString(hashes[..half]), Convert.ToHexString(hashes[half..]));
         var first = slot.Experiment.Sites.AddColumns(own);
         if (first.Names != own.Names)
-            throw RejectColumns($"Client {first.Client} joined with other column names; use its names, in its order.");
+            throw Incoming.Refusal($"Client {first.Client} joined with other column names; use its names, in its order.");
         if (first.Order != own.Order)
         {
-            throw RejectColumns(
+            throw Incoming.Refusal(
                 $"Client {first.Client} joined with the same columns in another order; use that order, or have the columns listed in the "
                 + "experiment's data.columns, so that they are matched by name.");
         }
     }
-
-    private static RpcException RejectColumns(string message) => new(new(StatusCode.FailedPrecondition, message));
 }
