@@ -1,77 +1,40 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Starling.Runs.Timelines;
 
 /// <summary>timeline.json: a timeline in Chrome's trace event format, which ui.perfetto.dev and chrome://tracing open.</summary>
-internal static class TraceEvents
+internal sealed record TraceEvents([property: JsonPropertyName("traceEvents")] IEnumerable<TraceEvent> Events)
 {
     private const double PerMicrosecond = 1000;
+    private const int Process = 1;
 
-    public static void Write(string path, Timeline timeline)
+    public static void Write(string path, Timeline timeline) =>
+        AtomicFile.Write(path, ViewsJson.BytesOf(new TraceEvents(ListEvents(timeline))));
+
+    private static IEnumerable<TraceEvent> ListEvents(Timeline timeline)
     {
-        using var file = new AtomicFile(path);
-        using (var json = new Utf8JsonWriter(file.Stream))
+        var updates = timeline.Aggregations.SelectMany(aggregation => aggregation.Updates);
+        foreach (var client in updates.Select(update => update.Client).Distinct().Order())
+            yield return new("thread_name", "M", Process, client, Args: new(Name: $"client {client}"));
+        foreach (var aggregation in timeline.Aggregations)
         {
-            json.WriteStartObject();
-            json.WriteStartArray("traceEvents");
-            var updates = timeline.Aggregations.SelectMany(aggregation => aggregation.Updates);
-            foreach (var client in updates.Select(update => update.Client).Distinct().Order())
-                Name(json, client, $"client {client}");
-            foreach (var aggregation in timeline.Aggregations)
+            foreach (var update in aggregation.Updates)
             {
-                foreach (var update in aggregation.Updates)
-                {
-                    foreach (var activity in timeline.ListActivities(update))
-                        Span(json, activity, update, timeline.FindCompute(update));
-                }
-
-                Instant(json, $"round {aggregation.Version + 1}", aggregation.Time!.Value);
+                var arguments = new TraceArguments(Version: update.Version, ComputeSeconds: timeline.FindCompute(update) / 1e9);
+                foreach (var (name, start, end) in timeline.ListActivities(update))
+                    yield return new(name, "X", Process, update.Client, start / PerMicrosecond, (end - start) / PerMicrosecond, arguments);
             }
 
-            json.WriteEndArray();
-            json.WriteEndObject();
+            // A line over all clients.
+            yield return new($"round {aggregation.Version + 1}", "i", Process, Tid: 0, aggregation.Time!.Value / PerMicrosecond, S: "g");
         }
-
-        file.Commit();
-    }
-
-    private static void Name(Utf8JsonWriter json, int client, string name)
-    {
-        Begin(json, "thread_name", "M", client);
-        json.WriteStartObject("args");
-        json.WriteString("name", name);
-        json.WriteEndObject();
-        json.WriteEndObject();
-    }
-
-    private static void Span(Utf8JsonWriter json, Activity activity, Arrival update, long? compute)
-    {
-        Begin(json, activity.Name, "X", update.Client);
-        json.WriteNumber("ts", activity.From / PerMicrosecond);
-        json.WriteNumber("dur", (activity.To - activity.From) / PerMicrosecond);
-        json.WriteStartObject("args");
-        json.WriteNumber("version", update.Version);
-        if (compute is { } nanoseconds)
-            json.WriteNumber("compute_seconds", nanoseconds / 1e9);
-        json.WriteEndObject();
-        json.WriteEndObject();
-    }
-
-    // A line over all clients.
-    private static void Instant(Utf8JsonWriter json, string name, long time)
-    {
-        Begin(json, name, "i", client: 0);
-        json.WriteNumber("ts", time / PerMicrosecond);
-        json.WriteString("s", "g");
-        json.WriteEndObject();
-    }
-
-    private static void Begin(Utf8JsonWriter json, string name, string phase, int client)
-    {
-        json.WriteStartObject();
-        json.WriteString("name", name);
-        json.WriteString("ph", phase);
-        json.WriteNumber("pid", 1);
-        json.WriteNumber("tid", client);
     }
 }
+
+/// <summary>An event with the format's field names: phase, process, thread, start, duration, arguments and scope.</summary>
+[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+internal sealed record TraceEvent(
+    string Name, string Ph, int Pid, int Tid, double? Ts = null, double? Dur = null, TraceArguments? Args = null, string? S = null);
+
+[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+internal sealed record TraceArguments(string? Name = null, int? Version = null, double? ComputeSeconds = null);
