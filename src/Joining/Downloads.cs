@@ -38,13 +38,13 @@ internal sealed class Downloads(string folder) : IDisposable
         return buffer;
     }
 
-    /// <summary>Opens a complete blob that is too large to keep in the pool of buffers.</summary>
+    /// <summary>Returns a complete blob without using the pool of buffers.</summary>
     /// <inheritdoc cref="Read" path="/exception"/>
-    public Stream OpenRead(Blob blob)
+    public byte[] ReadBytes(Blob blob)
     {
         var bytes = new byte[blob.Length];
         ReadInto(blob, bytes);
-        return new MemoryStream(bytes);
+        return bytes;
     }
 
     public void DeleteAll()

@@ -17,15 +17,14 @@ internal sealed class LocalEvaluation(ExternalSetup setup, Dataset test, Persona
     private readonly Vector _model = AllocateModel(setup);
 
     /// <summary>Returns the metrics of a model, and those that it has with the client's personal tensors.</summary>
-    /// <param name="message">The whole model as float32 values. It is recycled.</param>
+    /// <param name="message">The whole model as float32 values.</param>
     /// <param name="state">The encoded client state, or null for the initial one.</param>
     /// <exception cref="CodecException">The message has the wrong length.</exception>
-    public SiteEvaluation Evaluate(WireBuffer message, byte[]? state, CancellationToken cancellation)
+    public SiteEvaluation Evaluate(byte[] message, byte[]? state, CancellationToken cancellation)
     {
         if (message.Length != sizeof(float) * (long)_model.Length)
             throw new CodecException($"The server sent {message.Length} bytes to evaluate, but the model has {_model.Length} values.");
-        var values = MemoryMarshal.Cast<byte, float>(message.Bytes).ToArray();
-        message.Recycle();
+        var values = MemoryMarshal.Cast<byte, float>(message).ToArray();
         var results = ApplyModel(values, cancellation);
         var result = new SiteEvaluation { Samples = test.Count, Metrics = { ComputeMetrics(results, "") }, Counts = Count(results) };
         if (personal is null)

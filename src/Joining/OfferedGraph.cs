@@ -2,7 +2,7 @@ namespace Starling.Joining;
 
 /// <summary>The graph file that a server has sent for a translated module. It stays on disk until this object is disposed.</summary>
 /// <param name="content">Its bytes.</param>
-internal sealed class OfferedGraph(WireBuffer content) : IDisposable
+internal sealed class OfferedGraph(byte[] content) : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-from-server-");
 
@@ -11,7 +11,7 @@ internal sealed class OfferedGraph(WireBuffer content) : IDisposable
     public Catalogue AddTo(Catalogue catalogue)
     {
         var path = Path.Combine(_folder.FullName, GraphFile.Name);
-        File.WriteAllBytes(path, content.Bytes);
+        File.WriteAllBytes(path, content);
         var file = GraphFile.Open(path);
         if (catalogue.Models.FirstOrDefault(kind => kind.IsInPython && kind.Name == file.Origin.Kind) is not { } own)
             return TranslatedModel.Add(catalogue, file);
@@ -22,9 +22,5 @@ internal sealed class OfferedGraph(WireBuffer content) : IDisposable
         return catalogue with { Models = [.. catalogue.Models.Select(kind => kind == own ? offered : kind)] };
     }
 
-    public void Dispose()
-    {
-        content.Recycle();
-        _folder.Delete(recursive: true);
-    }
+    public void Dispose() => _folder.Delete(recursive: true);
 }

@@ -95,10 +95,8 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     {
         var code = new CodeComparison(request, welcome);
         var programHash = code.CompareProgram();
-        var initial = Downloads.Read(welcome.Initial);
-        var x0 = MemoryMarshal.Cast<byte, float>(initial.Bytes).ToArray();
-        initial.Recycle();
-        using var graph = welcome.Graph is { } blob ? new OfferedGraph(Downloads.Read(blob)) : null;
+        var x0 = MemoryMarshal.Cast<byte, float>(Downloads.ReadBytes(welcome.Initial)).ToArray();
+        using var graph = welcome.Graph is { } blob ? new OfferedGraph(Downloads.ReadBytes(blob)) : null;
         var catalogue = ClientCatalogue.Create(request.Catalogue, request.ModelFile);
         catalogue = graph?.AddTo(catalogue) ?? catalogue;
         _consent = new(request, Policy, welcome, catalogue);
@@ -143,7 +141,7 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         var state = _personal is null || StartsAnew(order)
             ? null
             : Committed(order) ?? throw new StarlingException($"Round {order.StateRound} is not in this client's state directory.");
-        return _evaluation.Evaluate(Downloads.Read(order.Message), state?.State, cancellation);
+        return _evaluation.Evaluate(Downloads.ReadBytes(order.Message), state?.State, cancellation);
     }
 
     /// <summary>The reply to an order that has been executed already, or null.</summary>
@@ -161,13 +159,13 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     public RequestReply Do(Order order, Action<int> progress, CancellationToken cancellation)
     {
         if (_secure is { } secure && order.Kind != Order.Types.Kind.Local)
-            return new(secure.Answer(order, Downloads.Read), [], 0);
+            return new(secure.Answer(order, Downloads.ReadBytes), [], 0);
         if (StartsRound(order))
             Folder.Prune(order.StateRound, order.Round);
         var state = StateBefore(order)?.State;
         var started = Stopwatch.GetTimestamp();
         var step = _consent!.Private is { } site
-            ? new KeptStep(Fingerprint: [], State: [], site.Train(_setup!, order, Downloads.Read, cancellation), Digest: [], site.Steps)
+            ? new(Fingerprint: [], State: [], site.Train(_setup!, order, Downloads.ReadBytes, cancellation), Digest: [], site.Steps)
             : Algorithm.Do(order, state, Downloads.Read, progress, cancellation);
         var seconds = IsPrivate ? 0 : Stopwatch.GetElapsedTime(started).TotalSeconds;
         step = step with { Fingerprint = FingerprintOf(order) };

@@ -32,13 +32,11 @@ internal sealed class SecureWork(SecureSum integers, JoinRequest request, string
     /// <summary>The reply to any other order.</summary>
     /// <param name="read">Reads the message that came with it.</param>
     /// <exception cref="RequestRejectedException">The client has no keys of this attempt, or refuses the order.</exception>
-    public byte[] Answer(Order order, Func<Blob, WireBuffer> read)
+    public byte[] Answer(Order order, Func<Blob, byte[]> read)
     {
         var sum =
             SumOf(order) ?? throw new RequestRejectedException("it has no keys for this attempt, for example because it was restarted");
-        var buffer = order.Message is { } blob ? read(blob) : null;
-        var message = buffer?.Bytes.ToArray() ?? [];
-        buffer?.Recycle();
+        var message = order.Message is { } blob ? read(blob) : [];
         return order.Kind switch
         {
             Order.Types.Kind.Share => sum.Share(message),

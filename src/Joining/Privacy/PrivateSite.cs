@@ -60,14 +60,12 @@ internal sealed class PrivateSite
     /// <summary>Charges the ledger, and then computes FedAvg's reply with new randomness.</summary>
     /// <param name="read">Reads the broadcast.</param>
     /// <exception cref="PrivacyRefusal">The charge was not recorded, so nothing was computed.</exception>
-    public byte[] Train(ExternalSetup setup, Order order, Func<Blob, WireBuffer> read, CancellationToken cancellation)
+    public byte[] Train(ExternalSetup setup, Order order, Func<Blob, byte[]> read, CancellationToken cancellation)
     {
         var modelBytes = sizeof(float) * (ulong)setup.Architecture.Layout.Dim;
         if (order is not { Kind: Order.Types.Kind.Local, Round: >= 1 and <= int.MaxValue } || order.Message?.Length != modelBytes)
             throw new CodecException("The server sent an order that is not one of FedAvg with this model.");
-        var broadcast = read(order.Message);
-        var model = MemoryMarshal.Cast<byte, float>(broadcast.Bytes).ToArray();
-        broadcast.Recycle();
+        var model = MemoryMarshal.Cast<byte, float>(read(order.Message)).ToArray();
 
         _spent = _ledger.Charge(_steps);
         _sgd ??= new(setup, _steps, _encoding, _rows);
