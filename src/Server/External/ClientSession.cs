@@ -17,7 +17,7 @@ internal sealed class ClientSession : IDisposable
     public ClientSession(StreamAddress address, Slot slot, SessionServices services)
     {
         (Address, Slot, _services) = (address, slot, services);
-        Blobs = new(slot);
+        Samples = slot.Setup.TestBed is { } samples ? new(samples.Encode(slot.Client)) : null;
         _heard = Spoken = Attached = services.Silo.Time.GetTimestamp();
         Orders = new(this, services);
     }
@@ -26,7 +26,8 @@ internal sealed class ClientSession : IDisposable
 
     public Slot Slot { get; }
 
-    public WelcomeBlobs Blobs { get; }
+    /// <summary>The client's samples in a test bed, until it is ready; otherwise null.</summary>
+    public BlobSource? Samples { get; private set; }
 
     /// <summary>The client's orders and its replies to them.</summary>
     public SessionRequests Orders { get; }
@@ -150,6 +151,10 @@ internal sealed class ClientSession : IDisposable
 
     public void Dispose() => Orders.Dispose();
 
+    /// <summary>Finds a blob of this session's Welcome by its hash. A session cannot request the samples of another.</summary>
+    public BlobSource? FindBlob(ByteString sha256) =>
+        Array.Find([Slot.Experiment.Invitation.Value.Initial, Slot.Experiment.Graph.Value, Samples], blob => blob?.Sha256 == sha256);
+
     private Task Handle(ClientMessage message) => message.ContentCase switch
     {
         Content.Want => Orders.Send(message.Want),
@@ -188,7 +193,7 @@ internal sealed class ClientSession : IDisposable
             await Task.Run(() => _services.Silo.Store.RecordOtherCode(Slot.Experiment.Id, Slot.Client, otherCode));
         await Task.Run(() => SiteRegistration.Register(Slot, ready, _services.Silo.Store));
         Ready = ready;
-        Blobs.ReleaseSamples();
+        Samples = null;
         await Attach();
     }
 

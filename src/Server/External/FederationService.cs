@@ -181,7 +181,7 @@ internal sealed class FederationService(
     private static void Welcome(ClientSession session, Hello hello, Submission submission)
     {
         var slot = session.Slot;
-        var (configuration, laterKeys, _) = slot.Experiment.Invitation.Value;
+        var (configuration, laterKeys, initial) = slot.Experiment.Invitation.Value;
         var inputs = ExternalConfiguration.DescribeInputs(slot.Setup);
         session.Post(new()
         {
@@ -191,9 +191,9 @@ internal sealed class FederationService(
                 Client = (uint)slot.Client,
                 Clients = (uint)slot.Setup.Clients,
                 Configuration = configuration,
-                Initial = session.Blobs.Initial.Announcement,
-                Graph = session.Blobs.Graph?.Announcement,
-                Samples = session.Blobs.Samples?.Announcement,
+                Initial = initial.Announcement,
+                Graph = slot.Experiment.Graph.Value?.Announcement,
+                Samples = session.Samples?.Announcement,
                 HeartbeatSeconds = Gateway.HeartbeatSeconds,
                 KernelSignature = slot.Kernels,
                 ProgramSha256 = slot.ProgramHash,

@@ -100,7 +100,7 @@ internal sealed class Gateway(SessionServices services, ILocalSiloDetails silo, 
         var time = services.Silo.Time;
         if (session.Slot.Experiment.IsOutdated())
             session.EndAfterStatistics();
-        if (session.Blobs.Samples is not null)
+        if (session.Samples is not null)
             new DispatchReporter(session.Slot, services).ReportPreparing().Ignore();
         if (session.Silence.TotalSeconds > TimeoutSeconds)
             session.End(StatusCode.DeadlineExceeded, $"No message was received for {TimeoutSeconds} seconds.");

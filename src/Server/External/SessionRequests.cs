@@ -96,7 +96,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
         }
 
         // There is none where the client still asks for a blob of an order that has just been replaced.
-        if ((ofOrder ?? session.Blobs.Find(want.Sha256)) is not { } blob)
+        if ((ofOrder ?? session.FindBlob(want.Sha256)) is not { } blob)
             return;
         if (want.Offset > (ulong)blob.Length)
             throw Incoming.Violation($"Byte {want.Offset} of a blob of {blob.Length} bytes was requested.");
