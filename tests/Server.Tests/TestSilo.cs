@@ -62,7 +62,7 @@ internal sealed class TestSilo : IAsyncDisposable
         var host = builder.Build();
 
         // Tests run the rounds of this inactive experiment by hand, so the supervisor must not unload it.
-        host.Services.GetRequiredService<ExperimentsInUse>().Add("held");
+        host.Services.GetRequiredService<LoadedExperiments>().InUse["held"] = true;
         await host.StartAsync();
         return new(host, port);
     }

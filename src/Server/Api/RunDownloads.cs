@@ -4,8 +4,7 @@ namespace Starling.Server.Api;
 /// Provides the run directories that the APIs send. That of an incomplete experiment is built for each request and never stored, so it
 /// cannot be stale after a resume.
 /// </summary>
-internal sealed class RunDownloads(
-    ExperimentControl control, SiloResources silo, ExperimentsInUse inUse, IGrainFactory grains, ILogger<RunDownloads> log)
+internal sealed class RunDownloads(ExperimentControl control, SiloResources silo, IGrainFactory grains, ILogger<RunDownloads> log)
     : IDisposable
 {
     /// <summary>The first file of an incomplete run.</summary>
@@ -39,7 +38,7 @@ internal sealed class RunDownloads(
         await _building.WaitAsync(cancellation);
         try
         {
-            inUse.Add(id);
+            silo.Experiments.InUse[id] = true;
             var files = await Task.Run(() => Build(id, folder), cancellation);
             return new(files, number => ReadLocal(Path.Combine(folder, files[number].Name)), folder);
         }
@@ -50,7 +49,7 @@ internal sealed class RunDownloads(
         }
         finally
         {
-            inUse.Remove(id);
+            silo.Experiments.InUse.TryRemove(id, out _);
             _building.Release();
         }
     }

@@ -64,7 +64,6 @@ internal static class SiloServices
         services.AddSingleton(_ => new RunFolders(DataFolder.LocateScratch(folder, "publishing")));
         silo.Configure<SiloMessagingOptions>(messages => messages.MaxMessageBodySize = Transfers.MostWithContent);
         services.AddSingleton<SiloResources>();
-        services.AddSingleton<ExperimentsInUse>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DiskCleaner>(provider, inputs));
         services.AddSingleton<SessionServices>();
         services.AddSingleton<SiteDirectory>();
