@@ -29,8 +29,8 @@ internal static class PageFiles
         "control.js", "editor.js", "details.js", "runs.js",
     ]);
 
-    /// <summary>The scripts of report.html, each on a new line, in UTF-8: as text, their copies take a megabyte of every run.</summary>
-    public static ReadOnlySpan<byte> ReportScript => Read(["link.js", .. _drawing, "report.js"]);
+    /// <summary>The scripts of report.html, each on a new line, in UTF-8.</summary>
+    public static ReadOnlySpan<byte> ReportScript => Encoding.UTF8.GetBytes("\n" + Join(["link.js", .. _drawing, "report.js"]));
 
     /// <summary>The styles of both.</summary>
     public static string Style => Join("uPlot.min.css", "page.css");
@@ -41,21 +41,7 @@ internal static class PageFiles
     /// <summary>The licence of uPlot.</summary>
     public static string Licence => Join("uPlot.LICENSE.txt");
 
-    private static string Join(params string[] names) => Encoding.UTF8.GetString(Read(names)[1..]);
-
     // One style of line ends: browsers hash a script after they have replaced the others.
-    private static ReadOnlySpan<byte> Read(string[] names)
-    {
-        var files = Array.ConvertAll(names, name => _assembly.GetManifestResourceStream(Prefix + name)!);
-        var all = new MemoryStream(files.Sum(file => 1 + (int)file.Length));
-        foreach (var file in files)
-        {
-            all.WriteByte((byte)'\n');
-            file.CopyTo(all);
-            file.Dispose();
-        }
-
-        var bytes = all.GetBuffer().AsSpan(0, (int)all.Length);
-        return bytes.Contains((byte)'\r') ? Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(bytes).ReplaceLineEndings("\n")) : bytes;
-    }
+    private static string Join(params string[] names) =>
+        string.Join('\n', names.Select(name => _assembly.ReadText(Prefix + name))).Replace("\r\n", "\n", StringComparison.Ordinal);
 }

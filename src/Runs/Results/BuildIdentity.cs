@@ -7,17 +7,11 @@ internal static class BuildIdentity
     public const string UnknownCommit = "unknown";
 
     /// <summary>The version, followed by a plus sign and the commit if that is known, as <c>starling --version</c> prints it.</summary>
-    public static string FullVersion { get; } = ReadFullVersion();
+    public static string FullVersion { get; } = typeof(BuildIdentity).Assembly.ReadText("version.txt").TrimEnd('+', '\r', '\n');
 
     /// <summary>The version alone.</summary>
     public static string Version => FullVersion.Split('+')[0];
 
     /// <summary>The commit's hash, followed by <c>-dirty</c> if there were uncommitted changes, or <see cref="UnknownCommit"/>.</summary>
     public static string Commit => FullVersion.Split('+').ElementAtOrDefault(1) ?? UnknownCommit;
-
-    private static string ReadFullVersion()
-    {
-        using var reader = new StreamReader(typeof(BuildIdentity).Assembly.GetManifestResourceStream("version.txt")!);
-        return reader.ReadLine()!.TrimEnd('+');
-    }
 }

@@ -51,11 +51,7 @@ internal static class PageApi
         const string Folder = "examples/";
         var assembly = typeof(PageApi).Assembly;
         return JsonSerializer.Serialize(assembly.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal))
-            .ToDictionary(name => Path.GetFileNameWithoutExtension(name[Folder.Length..]), name =>
-            {
-                using var reader = new StreamReader(assembly.GetManifestResourceStream(name)!);
-                return reader.ReadToEnd();
-            }));
+            .ToDictionary(name => Path.GetFileNameWithoutExtension(name[Folder.Length..]), assembly.ReadText));
     }
 
     /// <summary>Adds the endpoints below <c>/v1/experiments</c> that the page needs beside those of <see cref="ExperimentApi"/>.</summary>

@@ -19,7 +19,8 @@ internal static partial class PostgresSchema
     public static IReadOnlyList<string> Scripts { get; } =
     [
         .. typeof(PostgresSchema).Assembly.GetManifestResourceNames()
-            .Where(name => name.EndsWith(".sql", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Select(Text),
+            .Where(name => name.EndsWith(".sql", StringComparison.Ordinal)).Order(StringComparer.Ordinal)
+            .Select(typeof(PostgresSchema).Assembly.ReadText),
     ];
 
     /// <summary>Creates missing tables. A user who may not do so is accepted if all tables exist.</summary>
@@ -65,11 +66,5 @@ internal static partial class PostgresSchema
         }
 
         transaction.Commit();
-    }
-
-    private static string Text(string name)
-    {
-        using var reader = new StreamReader(typeof(PostgresSchema).Assembly.GetManifestResourceStream(name)!);
-        return reader.ReadToEnd();
     }
 }
