@@ -35,32 +35,26 @@ internal sealed class StateReportFile : IEncodedOutput
     }
 
     public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details) =>
-        Write(_file, rounds.Report(round, outcome));
+        Append(Encode(rounds.Report(round, outcome)));
 
     /// <summary>Encodes a round's arrays as the growing file stores them.</summary>
     public static byte[] Encode(IReadOnlyList<StateArray> arrays)
     {
         using var round = new MemoryStream();
-        Write(round, arrays);
-        return round.ToArray();
-    }
-
-    public void Append(ReadOnlySpan<byte> round) => _file.Write(round);
-
-    private static void Write(Stream to, IReadOnlyList<StateArray> arrays)
-    {
-        using var writer = new BinaryWriter(to, Encoding.UTF8, leaveOpen: true);
+        using var writer = new BinaryWriter(round);
         writer.Write(arrays.Count);
         foreach (var (name, shape, values) in arrays)
         {
             writer.Write(name);
             writer.Write(shape.Length);
-            foreach (var length in shape)
-                writer.Write(length);
-            foreach (var value in values)
-                writer.Write(value);
+            writer.Write(MemoryMarshal.AsBytes<int>(shape));
+            writer.Write(MemoryMarshal.AsBytes<double>(values));
         }
+
+        return round.ToArray();
     }
+
+    public void Append(ReadOnlySpan<byte> round) => _file.Write(round);
 
     public void Flush() => DiskFlush.FlushStream(_file);
 
@@ -130,11 +124,9 @@ internal sealed class StateReportFile : IEncodedOutput
     private static StateArray Read(BinaryReader reader)
     {
         var (name, shape) = (reader.ReadString(), new int[reader.ReadInt32()]);
-        for (var i = 0; i < shape.Length; i++)
-            shape[i] = reader.ReadInt32();
+        reader.ReadExactly(MemoryMarshal.AsBytes(shape.AsSpan()));
         var values = new double[shape.Aggregate(1, (product, length) => product * length)];
-        for (var i = 0; i < values.Length; i++)
-            values[i] = reader.ReadDouble();
+        reader.ReadExactly(MemoryMarshal.AsBytes(values.AsSpan()));
         return new(name, shape, values);
     }
 }
