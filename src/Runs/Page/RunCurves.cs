@@ -106,16 +106,10 @@ internal sealed record RunCurves
         if (Round.Length <= 2 * stretches)
             return this;
         var step = (int)BitOperations.RoundUpToPowerOf2((uint)((Round.Length + stretches - 1) / stretches));
-        var (isKept, count) = (new bool[Round.Length], 0);
+        var isKept = new bool[Round.Length];
         (isKept[0], isKept[^1]) = (true, true);
         var extremes = Array.ConvertAll(Measured, curve => Extremes(curve.Values, step, isKept));
-        var rounds = new int[isKept.AsSpan().Count(true)];
-        for (var i = 0; i < isKept.Length; i++)
-        {
-            if (isKept[i])
-                rounds[count++] = i;
-        }
-
+        int[] rounds = [.. Enumerable.Range(0, isKept.Length).Where(i => isKept[i])];
         return Select(rounds, extremes) with { Step = step };
     }
 

@@ -1,3 +1,5 @@
+using Starling.Runs.Formatting;
+
 namespace Starling.Server.Messaging;
 
 /// <summary>What an experiment waits for, as a message for users. Not thread-safe.</summary>
@@ -77,12 +79,8 @@ internal sealed class Waiting
     public static bool IsForClients(string text) => text.StartsWith("Round ", StringComparison.Ordinal);
 
     /// <summary>Returns a short list such as "clients 0, 2".</summary>
-    public static string Names(int[] clients)
-    {
-        var names = string.Join(", ", clients.Take(Named));
-        var more = clients.Length > Named ? $" and {clients.Length - Named} more" : "";
-        return $"{(clients.Length == 1 ? "client" : "clients")} {names}{more}";
-    }
+    public static string Names(int[] clients) =>
+        $"{(clients.Length == 1 ? "client" : "clients")} {TextLayout.ShortenList([.. clients.Select(client => $"{client}")], Named)}";
 
     private static string Word(Presence presence) => presence == Presence.Away ? "(not connected)" : "(working)";
 }
