@@ -95,7 +95,7 @@ internal static class ExperimentApi
     }
 
     private static async Task<RoundView[]> Rounds(string id, ExperimentControl control, CancellationToken cancellation, int from = 1) =>
-        [.. (await control.Rounds(id, from, RoundsAtOnce, cancellation)).Select(RoundView.From)];
+        [.. (await control.Rounds(id, from, RoundsAtOnce, cancellation)).Select(round => new RoundView(round))];
 
     private static async Task<ExperimentView> Cancel(string id, ExperimentControl control, HttpContext http) =>
         ExperimentView.From(await control.Cancel(id, http.Features.Get<Caller>()));

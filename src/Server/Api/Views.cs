@@ -34,12 +34,10 @@ internal sealed record ExperimentView(
 /// <summary>A round in JSON: its record, and who was left out.</summary>
 internal sealed record RoundView : RoundRecord
 {
-    private RoundView(RoundSummary commit)
+    public RoundView(RoundSummary commit)
         : base(commit.Record) => Dropped = commit.Dropped;
 
     /// <summary>Who was left out, and why.</summary>
     [JsonPropertyOrder(1)]
     public IReadOnlyList<DroppedClient> Dropped { get; }
-
-    public static RoundView From(RoundSummary commit) => new(commit);
 }

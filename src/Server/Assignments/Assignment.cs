@@ -21,7 +21,8 @@ internal sealed class Assignment
     private readonly (Participant Who, int Branch)[] _participants;
     private readonly ClientResult[] _results;
 
-    private Assignment(SiloRequest order, LoadedExperiment experiment, SiloResources silo)
+    /// <param name="order">One order per <see cref="Branch"/>, ascending, under the number of one of its blocks.</param>
+    public Assignment(SiloRequest order, LoadedExperiment experiment, SiloResources silo)
     {
         var setup = _setup = experiment.Setup;
         (_experiment, _threads) = (experiment, silo.Trainers.ThreadsOf(setup));
@@ -39,11 +40,6 @@ internal sealed class Assignment
 
     /// <summary>How far it is; the result lacks the blocks that are handed over here.</summary>
     public Backlog Backlog { get; }
-
-    /// <summary>Prepares an assignment.</summary>
-    /// <param name="order">One order per <see cref="Branch"/>, ascending, under the number of one of its blocks.</param>
-    public static async ValueTask<Assignment> Create(SiloRequest order, SiloResources silo) =>
-        new(order, await silo.LoadAsync(order.Blocks[0].At.Experiment), silo);
 
     /// <summary>Does it, once.</summary>
     /// <param name="isShared">Whether other silos work on the round, too.</param>

@@ -21,7 +21,7 @@ internal sealed class AssignmentGrain(SiloResources silo) : Grain, IAssignmentGr
         {
             await silo.Transfers.Open(order.Message!.Payloads);
             var (begin, experiment) = (silo.Time.GetTimestamp(), await silo.LoadAsync(at.Experiment));
-            var assignment = await Assignment.Create(order, silo);
+            var assignment = new Assignment(order, experiment, silo);
             _atWork[at] = assignment.Backlog;
             var result = await Task.Run(() => Encoded(assignment, order.Message, experiment));
 
