@@ -24,9 +24,6 @@ internal sealed record TaskReport(bool HasScores, bool ScoresClasses, bool HasOw
     /// <summary>Whether the correction <c>loss-scores</c> changes its results.</summary>
     public bool HasScoresOnlyInLoss { get; init; }
 
-    /// <summary>Whether the task lists tensors in its <c>state</c>.</summary>
-    public bool HasState { get; init; }
-
     /// <summary>Creates the report from the names of all of a workload's metrics, which may include <c>accuracy</c>.</summary>
     public static TaskReport Of(string[] metrics, bool hasScores, bool scoresClasses) =>
         new(hasScores, scoresClasses, metrics.Contains("accuracy"), [.. metrics.Except(["accuracy"])]);
