@@ -32,7 +32,7 @@ internal sealed record SweepRow(string Name, IReadOnlyList<string> Cells, bool I
 /// <param name="Rows">The arms and their details.</param>
 internal sealed record SweepBlock(string Title, IReadOnlyList<SweepRow> Head, IReadOnlyList<SweepRow> Rows)
 {
-    /// <summary>The result of <see cref="SweepHeadings.GroupByKind"/>, or null.</summary>
+    /// <summary>A row of kinds and a row of their options, as narrow headings for a sweep over a section, or null.</summary>
     internal SweepRow[]? KindRows { get; init; }
 
     /// <summary>Returns the block with its narrower headings, if it has any.</summary>
