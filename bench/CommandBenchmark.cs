@@ -11,7 +11,7 @@ internal static class CommandBenchmark
     /// <summary>The name of the same benchmark with two threads.</summary>
     public const string TwoThreads = "commands-two-threads";
 
-    /// <summary>The name of the same benchmark for the six core commands, with both programs limited to AVX2.</summary>
+    /// <summary>The name of the same benchmark with both programs limited to AVX2.</summary>
     public const string Avx2 = "commands-avx2";
 
     /// <summary>Number of pairs without <c>--runs</c>.</summary>
@@ -66,7 +66,7 @@ internal static class CommandBenchmark
             throw new StarlingException($"bench/run {Name} needs taskset (Debian: util-linux).");
         var python = await BaselinePython.FindAsync(cancellation);
         List<string> rows = [];
-        foreach (var command in _commands.Where(command => name != Avx2 || CoreExperiments.Contains(command.Experiment)))
+        foreach (var command in _commands)
         {
             if (selected.Contains(command.Experiment))
                 rows.AddRange(await MeasureRowsAsync(name, command, python, runs, cancellation));
@@ -79,7 +79,7 @@ internal static class CommandBenchmark
             return $"### Two threads\n\nThese are the same commands and scripts, each with two threads on two cores.\n\n{table}";
         if (name == Avx2)
         {
-            return "### Other processors\n\nThese are the six core commands on one core with AVX2. "
+            return "### Other processors\n\nThese commands run on one core with AVX2. "
                 + $"Neither Starling nor PyTorch {python.Version} uses AVX-512.\n\n{table}";
         }
 
