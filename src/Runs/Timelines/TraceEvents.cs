@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Starling.Runs.Timelines;
@@ -9,7 +10,7 @@ internal sealed record TraceEvents([property: JsonPropertyName("traceEvents")] I
     private const int Process = 1;
 
     public static void Write(string path, Timeline timeline) =>
-        AtomicFile.Write(path, ViewsJson.BytesOf(new TraceEvents(ListEvents(timeline))));
+        AtomicFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(new(ListEvents(timeline)), TraceJson.Default.TraceEvents));
 
     private static IEnumerable<TraceEvent> ListEvents(Timeline timeline)
     {
@@ -32,9 +33,12 @@ internal sealed record TraceEvents([property: JsonPropertyName("traceEvents")] I
 }
 
 /// <summary>An event with the format's field names: phase, process, thread, start, duration, arguments and scope.</summary>
-[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
 internal sealed record TraceEvent(
     string Name, string Ph, int Pid, int Tid, double? Ts = null, double? Dur = null, TraceArguments? Args = null, string? S = null);
 
-[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
 internal sealed record TraceArguments(string? Name = null, int? Version = null, double? ComputeSeconds = null);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(TraceEvents))]
+internal sealed partial class TraceJson : JsonSerializerContext;

@@ -9,14 +9,11 @@ namespace Starling.Runs.Views;
     GenerationMode = JsonSourceGenerationMode.Serialization, PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(RunViews))]
 [JsonSerializable(typeof(ReportData))]
-[JsonSerializable(typeof(TraceEvents))]
 internal sealed partial class ViewsJson : JsonSerializerContext
 {
     public static ReadOnlySpan<byte> BytesOf(RunViews views) => BytesOf(json => Default.RunViewsSerializeHandler(json, views));
 
     public static ReadOnlySpan<byte> BytesOf(ReportData data) => BytesOf(json => Default.ReportDataSerializeHandler(json, data));
-
-    public static ReadOnlySpan<byte> BytesOf(TraceEvents trace) => BytesOf(json => Default.TraceEventsSerializeHandler(json, trace));
 
     // What a serializer does before it calls the same code would be compiled first.
     private static ReadOnlySpan<byte> BytesOf(Action<Utf8JsonWriter> write)
