@@ -20,13 +20,16 @@ return 0;
 /// <summary>Noisy 16×16 images of a bright square, each with the square's mask.</summary>
 internal sealed class Scans : utils.data.Dataset
 {
-    public override long Count => 400;
+    // Every process must generate the same samples.
+    private readonly Tensor noise = randn([400, 1, 16, 16], generator: new Generator(seed: 1));
+
+    public override long Count => noise.shape[0];
 
     public override Dictionary<string, Tensor> GetTensor(long index)
     {
         var mask = zeros(1, 16, 16);
         mask.narrow(1, index % 10, 6).narrow(2, index / 10 % 10, 6).fill_(1);
-        return new() { ["image"] = mask + (0.5 * randn(1, 16, 16)), ["mask"] = mask };
+        return new() { ["image"] = mask + (0.5 * noise[index]), ["mask"] = mask };
     }
 }
 

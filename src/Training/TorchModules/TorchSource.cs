@@ -40,7 +40,8 @@ internal sealed class TorchSource(string name, utils.data.Dataset train, utils.d
         {
             task.Origin.Reject(
                 $"data.source: {name} returns different samples each time it is read, as with random transforms, but it is read only "
-                + "once. Augment images with data.augment or in the loss of a task, and create generated samples in the constructor.");
+                + "once. Augment images with data.augment or in the loss of a task, and create generated samples in the constructor, "
+                + "from a seeded generator.");
         }
 
         return data;
