@@ -122,7 +122,9 @@ public sealed class NamedAloneTests
     {
         try
         {
-            string[] all = [.. AlgorithmPages.Sets(algorithm), "evaluation.every=0", "parallelism=1", "device=cpu", .. sets];
+            // The global model is scored, so no samples are held out for personal ones.
+            string[] evaluation = ["evaluation.every=0", "evaluation.personalised=false"];
+            string[] all = [.. AlgorithmPages.Sets(algorithm), .. evaluation, "parallelism=1", "device=cpu", .. sets];
             var experiment = ExperimentFile.Load(SourceTree.Path("examples/quickstart.yaml"), all);
 
             // An aggregation with fewer updates does not mean less training.
