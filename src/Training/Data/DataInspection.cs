@@ -125,7 +125,8 @@ internal sealed class DataInspection
 
     private string? DescribeRepeatedSamples()
     {
-        if (_data.Test is not { Count: > 0 } test)
+        // Without simulated clients, nobody trains on the server's table.
+        if (_data.Test is not { Count: > 0 } test || _data.Partition.Clients == 0)
             return null;
         var repeated = CopiedRows.CountLeaked(Train, Enumerable.Range(0, Train.Count), test, Enumerable.Range(0, test.Count));
         TrainsOnTestSet = repeated == test.Count;

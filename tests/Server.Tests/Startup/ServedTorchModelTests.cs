@@ -29,7 +29,7 @@ public sealed class ServedTorchModelTests : IDisposable
             TorchModule.CreateKind("net", (_, _) => Sequential(Conv2d(1, 4, 3), BatchNorm2d(4), Flatten(), Dropout(0.3), Linear(144, 10))),
             CreateFunction("in_place", (x, p) => functional.linear(x, p[0]).relu().PlusInPlace(p[1])),
             CreateFunction("no_memory", (x, p) => functional.linear(x, p[0], p[1]).expand(1L << 44, -1, -1).select(0, 0)),
-            CreateFunction("random", (x, p) => functional.dropout(functional.linear(x, p[0], p[1]))),
+            TorchModule.CreateKind("random", (_, _) => Sequential(Flatten(), Dropout(0.5), Linear(64, 10))),
         ],
     };
 

@@ -41,7 +41,7 @@ public sealed class NodeClientTests(NodeSites sites) : IClassFixture<NodeSites>
         var id = await sites.Submit(sites.Server, yaml);
 
         await Task.WhenAll(Enumerable.Range(0, NodeSites.Count).Select(site => TakePart(
-            sites.Server, id, site, "--test-data", sites.Folder[$"site-{site}.csv"], "--model-out", sites.Folder[$"{site}.safetensors"])));
+            sites.Server, id, site, "--test-data", sites.Folder[$"test-{site}.csv"], "--model-out", sites.Folder[$"{site}.safetensors"])));
 
         var last = ReadRecords(sites.Server, id)[^1];
         Assert.Equal(sites.Simulate(yaml)[^1].TestLoss!.Value, last.TestLoss!.Value, 0.02);

@@ -23,8 +23,10 @@ public sealed class NodeSites : IAsyncLifetime, IDisposable
         var all = new List<string>();
         for (var site = 0; site < Count; site++)
         {
-            var rows = DrawRows(site);
-            all.AddRange(rows);
+            var rows = DrawRows(site, seed: 7);
+            var tests = DrawRows(site, seed: 8);
+            all.AddRange(tests);
+            await File.WriteAllLinesAsync(Folder[$"test-{site}.csv"], [Header, .. tests]);
             await File.WriteAllLinesAsync(Folder[$"simulated/{site}.csv"], [Header, .. rows]);
 
             // The sites' own files have the columns in reverse order, quotes, a byte-order mark and Windows line ends.
@@ -40,11 +42,11 @@ public sealed class NodeSites : IAsyncLifetime, IDisposable
 
     public void Dispose() => Folder.Dispose();
 
-    /// <summary>Runs an experiment, given without its data section, with simulated clients. The test set is the sites' union.</summary>
+    /// <summary>Runs an experiment, given without its data section, with simulated clients. The test set is the union of the sites' own.</summary>
     internal RoundRecord[] Simulate(string yaml) => Digits.InProcess(
         $"{yaml}\ndata: {{ source: csv, path: {Folder["simulated"]}, test_path: {Folder["all.csv"]}, {Normalise} }}").Records;
 
-    /// <summary>Submits the same experiment with external clients, and returns its id.</summary>
+    /// <summary>Submits the same experiment with external clients, and returns its id. The server trains on none of its table.</summary>
     internal async Task<string> Submit(RunningServer server, string yaml)
     {
         const string Data = $"source: csv, path: inputs/all.csv, test_path: inputs/all.csv, {Normalise}, clients: 0";
@@ -52,9 +54,9 @@ public sealed class NodeSites : IAsyncLifetime, IDisposable
         return (await server.Submit($"{yaml}\ndata: {{ {Data}, external_clients: {Count} }}", ("all.csv", table))).Id;
     }
 
-    private static string[] DrawRows(int site)
+    private static string[] DrawRows(int site, ulong seed)
     {
-        var random = new RandomKey(7, Client: site).Stream(Purpose.Augment);
+        var random = new RandomKey(seed, Client: site).Stream(Purpose.Augment);
         return [.. Enumerable.Range(0, 20 + (7 * site)).Select(row => DrawRow(row % 2 == 0 ? site : random.NextInt(_classes.Length)))];
 
         string DrawRow(int label) =>
