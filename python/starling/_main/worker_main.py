@@ -12,6 +12,7 @@ import numpy as np
 
 from .._algorithms.component_worker import ComponentWorker
 from .._common import seeds
+from .._common.heap import release_free_memory
 from .._data.task_data import TaskData
 from .._gpu import visible_gpu
 from .._launcher import engine
@@ -80,7 +81,11 @@ class PlugInCalls:
         if is_optional:
             train = [client for client in train if data.is_available(2 * client)]
             test = [client for client in test if data.is_available(2 * client + 1)]
-        return data.describe(train, test, as_numpy2, has_weights, needs_labels)
+        description = data.describe(train, test, as_numpy2, has_weights, needs_labels)
+        # Training creates the datasets again.
+        del task, data
+        release_free_memory()
+        return description
 
 
 def main(path: str, files: Dict[str, bytes], torch_fault: str, has_gpu: bool) -> None:
