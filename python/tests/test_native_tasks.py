@@ -27,6 +27,10 @@ class Points(starling.Task):
     def data(self, train):
         return points(40 if train else 30, int(train))
 
+class Tensors(Points):
+    def data(self, train):
+        return torch.utils.data.TensorDataset(*torch.utils.data.default_collate(super().data(train)))
+
 class Noisy(torch.utils.data.Dataset):
     def __init__(self, samples):
         self.samples = samples
@@ -81,6 +85,7 @@ def runs(tmp_path_factory):
     epochs = {"epochs": 2, "batch_size": 6, "learning_rate": 0.1}
     return folder, run_all(folder, "native_tasks.py", {
         "points": experiment("Points"),
+        "tensors": experiment("Tensors"),
         "one_worker": experiment("Augmented", "fedsam", local=batches),
         "two_workers": experiment("Augmented", "fedsam", local=batches, parallelism=2),
         "shorter": experiment("Augmented", "fedsam", rounds=1, local=batches),
@@ -118,6 +123,13 @@ def test_a_native_task_trains_and_is_evaluated_as_in_a_plain_loop(runs, monkeypa
     assert run.metrics["test_loss"][-1] == pytest.approx(F.cross_entropy(scores, y).item(), abs=1e-5)
     assert run.metrics["test_accuracy"][-1] == pytest.approx((scores.argmax(1) == y).float().mean().item(), abs=1e-6)
     assert "torch" in run.manifest["kernel_signature"]
+
+
+def test_a_tensor_dataset_gives_the_result_of_a_list_of_its_samples(runs):
+    tensors_run, points_run = runs[1]["tensors"], runs[1]["points"]
+
+    assert "Tensors runs on Starling's native kernels" in tensors_run.notes
+    torch.testing.assert_close(tensors_run.state_dict(), points_run.state_dict(), rtol=0, atol=0)
 
 
 def test_batches_that_are_read_together_are_those_of_single_steps(runs):

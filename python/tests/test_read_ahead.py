@@ -16,8 +16,9 @@ from conftest import ORDINARY_WORKERS, call, run_all, write_all
 from starling import Task
 from starling._data import read_ahead
 from starling._data.read_ahead import ReadAhead
+from starling._data.references import Reference
 from starling._data.sample_pickle import dump_samples
-from starling._data.task_data import Reference, TaskData
+from starling._data.task_data import TaskData
 from starling._protocol import notes
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="loaders exist only on Linux")

@@ -13,7 +13,7 @@ from sample_checks import describe_reading, open_data, read_plainly
 
 from starling._data import sample_cache
 from starling._data.read_ahead import ReadAhead
-from starling._data.task_data import Reference
+from starling._data.references import Reference
 
 BATCHES = [[Reference(0, row, row) for row in range(first, first + 8)] for first in (0, 8, 16)]
 

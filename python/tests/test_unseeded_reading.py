@@ -2,11 +2,12 @@
 
 import pytest
 import torch
-from sample_checks import describe_reading, open_data, read_plainly
+from sample_checks import Given, describe_reading, open_data, read_plainly
 from torch.utils.data import Subset, TensorDataset, default_collate
 
 from starling._common import seeds
-from starling._data.task_data import Reference
+from starling._data.references import Reference
+from starling._data.task_data import TaskData
 
 BATCHES = [[Reference(0, row, 1000 + row) for row in range(start, start + 20)] for start in (0, 20, 40)]
 
@@ -60,6 +61,30 @@ def test_a_tensor_dataset_is_read_as_one_batch():
     subset = Subset(TensorDataset(torch.rand(70, 3), torch.arange(70)), list(range(69, 9, -1)))
     expected = default_collate([subset[sample.row] for sample in BATCHES[1]])
     assert all(map(torch.equal, open_data(subset).try_read_tensors(BATCHES[1]), expected))
+
+
+@pytest.mark.parametrize("shape, dtype, fits", [((20, 3), torch.float32, True), ((20, 4), torch.float32, False), ((20, 3), torch.int32, False)])
+def test_a_batch_is_read_into_the_given_room_only_if_that_fits(shape, dtype, fits):
+    inputs, room = torch.rand(60, 3), torch.zeros(shape, dtype=dtype)
+
+    read, _ = open_data(TensorDataset(inputs, torch.arange(60))).try_read_tensors(BATCHES[1], room)
+
+    assert torch.equal(read, inputs[20:40])
+    assert (read is room, bool(room.any()), room.shape) == (fits, fits, shape)
+
+
+def test_samples_of_two_datasets_are_not_read_as_one_batch():
+    data = open_data(TensorDataset(torch.rand(60)), TensorDataset(torch.rand(60)))
+
+    assert data.try_read_tensors([Reference(0, 1, 1), Reference(1, 1, 1)]) is None
+
+
+def test_a_tensor_dataset_with_another_fingerprint_is_rejected():
+    task = Given()
+    task.datasets = [TensorDataset(torch.rand(60))]
+
+    with pytest.raises(ValueError, match="other samples than when the run started"):
+        TaskData(task, {"0": "8:60:other"}).try_read_tensors(BATCHES[0])
 
 
 def test_a_subclass_with_its_own_reading_is_read_sample_by_sample():

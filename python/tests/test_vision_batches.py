@@ -15,7 +15,7 @@ from torch.utils.data import Subset
 from starling._common import seeds
 from starling._data import samples, vision_batches
 from starling._data.read_ahead import ReadAhead
-from starling._data.task_data import Reference
+from starling._data.references import Reference
 from starling._protocol import notes
 from starling._worker.native_task import NativeTask
 

@@ -10,8 +10,9 @@ from typing import Any, List, Mapping, Optional
 from .._common.forks import start_fork
 from .._protocol.shared_memory import SharedFile
 from .._state.dataset_watch import DatasetWatch
+from .references import Reference
 from .sample_pickle import dump_samples
-from .task_data import Reference, TaskData
+from .task_data import TaskData
 
 _MESSAGE_BYTES = 1 << 16
 _WITHDRAWN_SLOTS = 512

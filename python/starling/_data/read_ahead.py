@@ -17,10 +17,11 @@ import torch
 from .._protocol import notes
 from .._state.dataset_watch import DatasetWatch
 from .loader_process import DATASET_CHANGES, LoaderFailure, UnsuitableData, explain_failure
+from .references import Reference
 from .sample_cache import SampleCache
 from .sample_pickle import dump_samples
 from .sample_queue import SampleQueue
-from .task_data import Reference, TaskData
+from .task_data import TaskData
 
 # Loaders start after the worker has spent this long on samples that each took at least _SLOW_SAMPLE_SECONDS.
 _START_SECONDS = 0.2

@@ -13,8 +13,9 @@ from contextlib import suppress
 from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 
 from .._state.dataset_watch import DatasetWatch
+from .references import Reference
 from .sample_pickle import dump_samples
-from .task_data import Reference, TaskData
+from .task_data import TaskData
 
 TimedReader = Callable[[TaskData, Sequence[Reference]], Tuple[List[Any], float]]
 """Returns samples, and the seconds that a cache could save on them."""

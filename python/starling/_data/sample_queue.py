@@ -9,7 +9,8 @@ from typing import Any, Deque, List, Mapping, Optional, Sequence
 
 from .._state.dataset_watch import DatasetWatch
 from .loader_process import LoaderFailure, LoaderProcess
-from .task_data import Reference, TaskData
+from .references import Reference
+from .task_data import TaskData
 
 # Each chunk has a fixed cost, but the announced batches must yield chunks for all loaders.
 _CHUNK_SAMPLES = 8

@@ -12,13 +12,19 @@ from .vision_batches import resolve_rows
 from .vision_pipeline import inherits_reading, require, unwrap_subsets
 
 
-def try_read(data: Any, rows: Sequence[int]) -> Optional[List[Any]]:
-    """Return what `default_collate` makes of some rows, or None if the caller must read sample by sample."""
+def try_read(data: Any, rows: Sequence[int], room: Any = None) -> Optional[List[Any]]:
+    """
+    Return what `default_collate` makes of some rows, or None if the caller must read sample by sample.
+
+    `room` is a tensor that becomes the first result if it has that result's shape, type and device.
+    """
     with suppress(Exception):
         data, subsets = unwrap_subsets(data)
         require(inherits_reading(data, "torch.utils.data.dataset", "TensorDataset"))
         torch, tensors = sys.modules["torch"], vars(data)["tensors"]
         require(all(type(tensor) is torch.Tensor and tensor.is_contiguous() and not tensor.requires_grad for tensor in tensors))
         index = torch.from_numpy(np.array(resolve_rows(rows, subsets)))
-        return [tensor.index_select(0, index) for tensor in tensors]
+        first, *others = tensors
+        fits = room is not None and (room.shape, room.dtype, room.device) == ((len(index), *first.shape[1:]), first.dtype, first.device)
+        return [torch.index_select(first, 0, index, out=room if fits else None), *(other.index_select(0, index) for other in others)]
     return None

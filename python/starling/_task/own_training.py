@@ -9,7 +9,7 @@ import torch
 from torch import Tensor, nn
 
 from .._common import seeds
-from .._data.task_data import Reference
+from .._data.references import Reference
 from .._protocol import notes
 from .._reflection import options
 from ..task import Step

@@ -10,7 +10,7 @@ import torch
 from torch import Tensor
 
 from .._common import seeds
-from .._data.task_data import Reference
+from .._data.references import Reference
 from .._model.probabilities import convert_to_logits
 from ..task import check_metric_names
 from .task_loader import create_ordered_loader

@@ -6,7 +6,8 @@ from typing import Any, Callable, Dict, Iterator, Sequence
 
 from torch.utils.data import Dataset
 
-from .._data.task_data import Reference, TaskData
+from .._data.references import Reference
+from .._data.task_data import TaskData
 from .task_network import TaskNetwork
 
 BatchSource = Callable[[int], Sequence[Reference]]

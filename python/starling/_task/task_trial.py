@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from typing import Callable, Iterator, List
 
 from .._common import seeds
-from .._data.task_data import Reference
+from .._data.references import Reference
 from .task_network import TaskNetwork
 
 LARGE_TRIAL = 1024

@@ -9,7 +9,8 @@ import numpy as np
 import numpy.typing as npt
 
 from .._common import seeds
-from .._data.task_data import FIELDS, Reference, TaskData, has_trial_samples, references
+from .._data.references import FIELDS, Reference, references
+from .._data.task_data import TaskData, has_trial_samples
 from .._plugin.plugin_loader import Program
 from .._protocol.calls import engine_call, training_call
 from .._protocol.connection import Arena
@@ -87,7 +88,7 @@ class ClientWorker:
         table = np.array([loss, count, *(metrics[name] for name in names)], np.float64).view(np.float32)
         self._numbers(self._arena.vectors * self._dim, len(table))[:] = table
 
-    def _evaluate(self, parameters: Arrays, samples: List[Reference]) -> Tuple[float, float, Dict[str, float]]:
+    def _evaluate(self, parameters: Arrays, samples: Sequence[Reference]) -> Tuple[float, float, Dict[str, float]]:
         config = dict(round=None, client=None, rate=None, seed=samples[0].seed % 2 ** 32)
         read = self._data.samples(samples)
         seeds.seed_step(samples[0].seed, 2)
@@ -124,7 +125,7 @@ class ClientWorker:
     def _write(self, arrays: Arrays, vector: int) -> None:
         self._numbers(vector * self._dim, self._dim)[:] = np.concatenate([array.ravel() for array in arrays])
 
-    def _references(self, rows: int) -> List[Reference]:
+    def _references(self, rows: int) -> Sequence[Reference]:
         return references(self._numbers(self._arena.vectors * self._dim, rows * FIELDS).reshape(rows, FIELDS))
 
     def _numbers(self, at: int, count: int) -> npt.NDArray[np.float32]:

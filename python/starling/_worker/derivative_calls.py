@@ -8,7 +8,7 @@ from typing import Iterator, List, Optional
 import torch
 from torch import Tensor
 
-from .._data.task_data import references
+from .._data.references import references
 from .._protocol import notes
 from .._protocol.calls import engine_call
 from .._task.task_network import TaskNetwork

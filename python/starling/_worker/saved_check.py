@@ -6,7 +6,8 @@ from typing import List, Union
 
 from torch import Tensor, nn
 
-from .._data.task_data import SET_BY_DATA, references
+from .._data.references import references
+from .._data.task_data import SET_BY_DATA
 from .._model.network import Network
 from .._protocol import notes
 from .._protocol.calls import engine_call

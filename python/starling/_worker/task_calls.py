@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import base64
-from typing import Any, Dict, List, Optional, cast
+from typing import Any, Dict, List, Optional, Sequence, cast
 
 import numpy as np
 import torch
 
-from .._data.task_data import FIELDS, Reference, references
+from .._data.references import FIELDS, Reference, references
 from .._plugin.plugin_loader import Program
 from .._protocol.calls import engine_call, training_call
 from .._protocol.connection import Connection
@@ -75,7 +75,7 @@ class TaskCalls:
         """
         inputs, _, end = self._worker.view_samples(rows)
 
-        def fetch_batch(number: int) -> List[Reference]:
+        def fetch_batch(number: int) -> Sequence[Reference]:
             self._connection.ask("batch", number)
             count = int(self._worker.view_memory(end, 1, torch.int32))
             return references(self._worker.view_memory(end + 1, count * inputs.shape[1]).view(count, -1))
