@@ -36,10 +36,11 @@ internal sealed record BaselinePython(string Interpreter, string Version)
     }
 
     /// <summary>The command that runs a script of the directory <c>bench</c>.</summary>
-    /// <remarks>The allocator keeps freed memory, as in Starling's workers. Otherwise a large model would spend much time in page faults.</remarks>
+    /// <remarks>The allocator has the settings of Starling's workers. Otherwise a large model would spend much time in page faults.</remarks>
     public string[] Command(string script, IEnumerable<string> arguments, int threads = 1) =>
     [
-        "env", "MALLOC_MMAP_MAX_=0", $"MALLOC_TRIM_THRESHOLD_={long.MaxValue}", $"OPENBLAS_NUM_THREADS={threads}", $"OMP_NUM_THREADS={threads}",
+        "env", "MALLOC_MMAP_MAX_=0", $"MALLOC_TRIM_THRESHOLD_={long.MaxValue}", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1",
+        $"OPENBLAS_NUM_THREADS={threads}", $"OMP_NUM_THREADS={threads}",
         Interpreter, "-B", Checkout.Source(script), .. arguments,
     ];
 

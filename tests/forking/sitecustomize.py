@@ -16,7 +16,7 @@ SCRIPT = "/".join(os.path.abspath(COMMAND[0]).split("/")[-2:]) if COMMAND[0].end
 PACKAGE_ROOT = os.path.dirname(os.path.dirname(os.path.realpath(COMMAND[0]))) if SCRIPT == WORKER else ""
 IDLE_SECONDS = 300
 # Variables that the interpreter and the libraries read only when they start.
-READ_AT_START = "PYTHON", "MALLOC_", "OMP_", "OPENBLAS_", "MKL_", "TORCH", "ATEN_", "CUDA_", "LD_"
+READ_AT_START = "PYTHON", "MALLOC_", "GLIBC_", "OMP_", "OPENBLAS_", "MKL_", "TORCH", "ATEN_", "CUDA_", "LD_"
 # PyTorch sets this one itself.
 IGNORED = "TORCHINDUCTOR_CACHE_DIR"
 

@@ -65,6 +65,9 @@ internal static class WorkerStart
                 ["STARLING_HAS_TERMINAL"] = Console.IsInputRedirected ? "0" : "1",
             },
         };
+
+        // With huge pages in its heap, a worker has far fewer page faults while it loads its data.
+        start.Environment.TryAdd("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1");
         foreach (var name in ListHiddenVariables(origin))
             start.Environment.Remove(name);
         if (isPortable)
