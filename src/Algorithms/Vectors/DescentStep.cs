@@ -4,6 +4,7 @@ namespace Starling.Algorithms.Vectors;
 internal static class DescentStep
 {
     /// <summary>Applies the step; an empty gradient, anchor or drift leaves its term out.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Apply(
         Span<float> y, float rate, ReadOnlySpan<float> g, float weightDecay, float mu, ReadOnlySpan<float> anchor,
         ReadOnlySpan<float> drift)

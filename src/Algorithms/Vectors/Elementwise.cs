@@ -12,6 +12,7 @@ internal interface IElementwise
 internal static class Elementwise
 {
     /// <summary>z ← op(x, y); the spans may be the same.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Map<TOp>(TOp op, ReadOnlySpan<float> x, ReadOnlySpan<float> y, Span<float> z)
         where TOp : struct, IElementwise
     {

@@ -7,6 +7,7 @@ namespace Starling.Algorithms.Vectors;
 internal static class Reductions
 {
     /// <summary>Σ x_j·y_j.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static double Dot(ReadOnlySpan<float> x, ReadOnlySpan<float> y)
     {
         if (x.Length != y.Length)
@@ -56,6 +57,7 @@ internal static class Reductions
     }
 
     /// <summary>Σ (x_j − y_j)², from differences in double.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static double SquaredDistance(ReadOnlySpan<float> x, ReadOnlySpan<float> y)
     {
         if (x.Length != y.Length)
@@ -83,6 +85,7 @@ internal static class Reductions
     }
 
     /// <summary>Σ |x_j|.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static double Norm1(ReadOnlySpan<float> x)
     {
         ref var px = ref MemoryMarshal.GetReference(x);
@@ -102,6 +105,7 @@ internal static class Reductions
     }
 
     /// <summary>Whether no element is infinite or NaN.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static bool AllFinite(ReadOnlySpan<float> x)
     {
         // x·0 is 0 for a finite x and NaN for any other; NaN survives the sum.

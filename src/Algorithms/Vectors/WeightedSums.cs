@@ -42,6 +42,7 @@ internal static unsafe class WeightedSums
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int AddBlocks(ReadOnlySpan<float> a, float** from, float* into, int length, float? initial)
     {
         var start = Vector512.Create(initial ?? 0);

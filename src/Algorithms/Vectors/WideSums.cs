@@ -12,6 +12,7 @@ internal static class WideSums
     }
 
     /// <summary>sum ← sum + a·x, element by element.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Add(Span<double> sum, double a, ReadOnlySpan<float> x)
     {
         if (x.Length != sum.Length)
