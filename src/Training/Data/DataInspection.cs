@@ -26,6 +26,8 @@ internal sealed class DataInspection
             return;
         OnlyClass = FindOnlyClass();
         LargeTargets = scalesTargets ? null : DescribeLargeTargets();
+        var repeated = CountRepeatedSamples();
+        TrainsOnTestSet = repeated > 0 && repeated == data.Test?.Count;
         if (Train is { Count: < MinSamples, Image: null })
             return;
         var columns = _featureNames?.Count == Train.Features ? _featureNames : null;
@@ -33,7 +35,7 @@ internal sealed class DataInspection
         Findings =
         [
             .. RunFinding.CreateAll(Severities.Misleading, "label_leak", DescribeLeaks()),
-            .. RunFinding.CreateAll(Severities.Misleading, "repeated_samples", DescribeRepeatedSamples()),
+            .. RunFinding.CreateAll(Severities.Misleading, "repeated_samples", DescribeRepeatedSamples(repeated)),
             .. RunFinding.CreateAll(Severities.Warning, "untrained_classes", DescribeUntrainedClasses()),
             .. RunFinding.CreateAll(Severities.Warning, "row_counter", DescribeRowCounter()),
             .. hasOwnClients && Train.Image is null ? UnitCheck.CompareClients(data) : [],
@@ -52,7 +54,7 @@ internal sealed class DataInspection
     public string? ExtremeValues { get; }
 
     /// <summary>Whether every test sample is a copy of a training sample.</summary>
-    public bool TrainsOnTestSet { get; private set; }
+    public bool TrainsOnTestSet { get; }
 
     /// <summary>The share of the test samples whose class has no training sample.</summary>
     public double UntrainedShare { get; private set; }
@@ -123,16 +125,19 @@ internal sealed class DataInspection
             + "set data.normalise.targets, or divide them by about that much in your data.";
     }
 
-    private string? DescribeRepeatedSamples()
+    private int CountRepeatedSamples()
     {
         // Without simulated clients, nobody trains on the server's table.
         if (_data.Test is not { Count: > 0 } test || _data.Partition.Clients == 0)
-            return null;
-        var repeated = CopiedRows.CountLeaked(Train, Enumerable.Range(0, Train.Count), test, Enumerable.Range(0, test.Count));
-        TrainsOnTestSet = repeated == test.Count;
+            return 0;
+        return CopiedRows.CountLeaked(Train, Enumerable.Range(0, Train.Count), test, Enumerable.Range(0, test.Count));
+    }
+
+    private string? DescribeRepeatedSamples(int repeated)
+    {
         if (repeated == 0)
             return null;
-        return $"data: {FormatShare(repeated, test.Count)} are also training samples, so the test metrics may be too good. Remove "
+        return $"data: {FormatShare(repeated, _data.Test!.Count)} are also training samples, so the test metrics may be too good. Remove "
             + "duplicate rows, or hold the test set out before you oversample.";
     }
 

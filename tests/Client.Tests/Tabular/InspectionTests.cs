@@ -21,11 +21,13 @@ public sealed class InspectionTests : TableWorkspace
             Assert.Contains(expected, await Succeed([.. command.Split(' '), file, "--json"]));
     }
 
-    [Fact]
-    public void ATestFileThatIsTrainedOn_IsRejected()
+    [Theory]
+    [InlineData(200, 50)]
+    [InlineData(20, 8)]
+    public void ATestFileThatIsTrainedOn_IsRejected(int trainingRows, int testRows)
     {
-        WriteTable("x,label", 200, i => $"{Draw(i)},{i % 2}");
-        WriteTable("x,label", 50, i => $"{Draw(i)},{i % 2}", "test.csv");
+        WriteTable("x,label", trainingRows, i => $"{Draw(i)},{i % 2}");
+        WriteTable("x,label", testRows, i => $"{Draw(i)},{i % 2}", "test.csv");
 
         var fault = Assert.Throws<InputException>(() => Load("clients: 2, test_path: test.csv"));
 
