@@ -31,6 +31,8 @@ SETTINGS = {
     "personal": dict(model=PERSONAL),
     "frozen": dict(model={"parts": {"frozen": "0.*"}, "buffers": {"kind": "frozen"}}),
     "decay": dict(local={"learning_rate_decay": 0.5, "epochs": 2}),
+    # The engine sends about a thousand samples at a time.
+    "long": dict(local={"epochs": 60}, rounds=1),
 }
 
 

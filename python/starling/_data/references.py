@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import cached_property
-from typing import Any, Iterator, List, NamedTuple, Sequence, Union, overload
+from typing import Any, Iterator, List, NamedTuple, Sequence, Set, Union, overload
 
 import numpy as np
 import numpy.typing as npt
@@ -64,3 +64,10 @@ def references(fields: Any) -> References:
 def tabulate(samples: Sequence[Reference]) -> npt.NDArray[np.int64]:
     """Return the dataset, the row and the seed of each sample, shape (n, 3)."""
     return samples.table if isinstance(samples, References) else np.array(samples, np.int64)
+
+
+def find_datasets(samples: Sequence[Reference]) -> Set[int]:
+    """Return the datasets to which the samples belong."""
+    if isinstance(samples, References):
+        return set(samples.table[:, 0].tolist())
+    return {sample.dataset for sample in samples}

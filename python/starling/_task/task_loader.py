@@ -6,7 +6,7 @@ from typing import Any, Callable, Dict, Iterator, Sequence
 
 from torch.utils.data import Dataset
 
-from .._data.references import Reference
+from .._data.references import Reference, find_datasets
 from .._data.task_data import TaskData
 from .task_network import TaskNetwork
 
@@ -21,7 +21,7 @@ class Samples(Dataset[Any]):
 
     def __init__(self, data: TaskData, samples: Sequence[Reference]) -> None:
         # A DataLoader may pickle this object for its workers, so it holds nothing but the datasets.
-        self._datasets = {number: data.dataset(number) for number in {sample.dataset for sample in samples}}
+        self._datasets = {number: data.dataset(number) for number in find_datasets(samples)}
         self._samples = samples
 
     def __len__(self) -> int:

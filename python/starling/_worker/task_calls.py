@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import base64
-from typing import Any, Dict, List, Optional, Sequence, cast
+from typing import Any, Dict, List, Optional, cast
 
 import numpy as np
-import torch
 
-from .._data.references import FIELDS, Reference, references
+from .._data.references import FIELDS, references
 from .._plugin.plugin_loader import Program
 from .._protocol.calls import engine_call, training_call
 from .._protocol.connection import Connection
@@ -17,6 +16,7 @@ from .._task.own_training import train_client
 from .._task.task_network import TaskNetwork, TaskTraits
 from .._task.task_probe import TaskProbe
 from ..task import Step
+from .engine_batches import EngineBatches
 from .model_check import ModelCheck
 from .model_calls import STATE_REMEDY, Worker
 
@@ -74,15 +74,11 @@ class TaskCalls:
         Returns the number of samples that `fit` has taken from its loader.
         """
         inputs, _, end = self._worker.view_samples(rows)
-
-        def fetch_batch(number: int) -> Sequence[Reference]:
-            self._connection.ask("batch", number)
-            count = int(self._worker.view_memory(end, 1, torch.int32))
-            return references(self._worker.view_memory(end + 1, count * inputs.shape[1]).view(count, -1))
+        batches = EngineBatches(self._connection, self._worker, end)
 
         def train() -> int:
             with self._worker.lent(call["are_frozen"]):
-                result, samples = train_client(self.network, references(inputs), fetch_batch, call)
+                result, samples = train_client(self.network, references(inputs), batches.fetch, call)
                 self._worker.vector(1).copy_(result)
             return samples
 
