@@ -12,8 +12,10 @@ public sealed class SiteResultFilterTests(SiteFixture sites) : IClassFixture<Sit
     {
         var testedBySite = await sites.Submit(WriteExperiment($"{Data}, external_clients: 1"));
         await sites.JoinAll(testedBySite, 1);
-        var yaml = WriteExperiment("source: csv, path: inputs/a.csv, test_path: inputs/a.csv, clients: 1, external_clients: 1, normalise: true");
-        var testedByServer = (await sites.Running.Submit(yaml, ("a.csv", File.ReadAllBytes(sites["train-2.csv"])))).Id;
+        var yaml = WriteExperiment("source: csv, path: inputs/a.csv, test_path: inputs/b.csv, clients: 1, external_clients: 1, normalise: true");
+        var training = ("a.csv", File.ReadAllBytes(sites["train-0.csv"]));
+        var test = ("b.csv", File.ReadAllBytes(sites["train-2.csv"]));
+        var testedByServer = (await sites.Running.Submit(yaml, training, test)).Id;
         await Join(sites.CreateRequest(testedByServer, 1));
         var tokens = new Tokens(sites["server"], TimeProvider.System);
         var client = tokens.Create(Role.Client, 7, null);

@@ -45,14 +45,23 @@ public sealed class HeldOutFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("sites/more", 5, "training leaves out")]
-    [InlineData("sites", 9, "every training file is also a test file")]
-    public void TestDirectory_DoesNotTrain_UnlessNothingElseIsLeft(string path, int samples, string note)
+    [InlineData("leaf", "sites/more", 5, "training leaves out")]
+    [InlineData("csv", "sites", 9, "every training file is also a test file")]
+    public void TestDirectory_DoesNotTrain_UnlessNothingElseIsLeft(string source, string path, int samples, string note)
     {
-        var setup = ExperimentSetup.Load(CreateExperiment("leaf", path));
+        var setup = ExperimentSetup.Load(CreateExperiment(source, path));
 
         Assert.Equal(samples, setup.Data.Train.Count);
         Assert.Contains(note, string.Concat(setup.Notes));
+    }
+
+    // Unlike those of the CSV files, these features determine the label, so a model can memorise them.
+    [Fact]
+    public void TestDirectory_WhoseSamplesCanBeMemorised_IsRejected()
+    {
+        var fault = Assert.Throws<InputException>(() => ExperimentSetup.Load(CreateExperiment("leaf", "sites")));
+
+        Assert.Contains("all its samples are also training samples", fault.Message);
     }
 
     [Fact]
