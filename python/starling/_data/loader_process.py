@@ -10,7 +10,7 @@ from typing import Any, List, Mapping, Optional
 from .._common.forks import start_fork
 from .._protocol.shared_memory import SharedFile
 from .._state.dataset_watch import DatasetWatch
-from .references import Reference
+from .references import Reference, find_datasets
 from .sample_pickle import dump_samples
 from .task_data import TaskData
 
@@ -99,7 +99,7 @@ def _read_chunk(data: TaskData, samples: List[Reference], watches: Mapping[int, 
     except Exception as error:
         raise explain_failure(error) from None
     # What a dataset remembers from one sample to the next must stay in the worker.
-    if any(watches[dataset].has_changed() for dataset in {sample.dataset for sample in samples}):
+    if any(watches[dataset].has_changed() for dataset in find_datasets(samples)):
         raise UnsuitableData(DATASET_CHANGES)
     return dumped
 

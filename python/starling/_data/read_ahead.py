@@ -17,7 +17,7 @@ import torch
 from .._protocol import notes
 from .._state.dataset_watch import DatasetWatch
 from .loader_process import DATASET_CHANGES, LoaderFailure, UnsuitableData, explain_failure
-from .references import Reference
+from .references import Reference, find_datasets
 from .sample_cache import SampleCache
 from .sample_pickle import dump_samples
 from .sample_queue import SampleQueue
@@ -94,7 +94,7 @@ class ReadAhead:
         if not self.is_possible or not self._is_announced:
             return read_timed(data, samples)
         data.verify(samples)
-        datasets = {sample.dataset for sample in samples}
+        datasets = find_datasets(samples)
         if self._queue is not None and datasets <= self._watches.keys():
             # Samples that need loaders are always worth caching.
             return self._take(data, samples, datasets), math.inf

@@ -13,7 +13,7 @@ from contextlib import suppress
 from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 
 from .._state.dataset_watch import DatasetWatch
-from .references import Reference
+from .references import Reference, find_datasets
 from .sample_pickle import dump_samples
 from .task_data import TaskData
 
@@ -95,7 +95,7 @@ class SampleCache:
         return None
 
     def _offer_batch(self, data: TaskData, samples: Sequence[Reference], values: List[Any], seconds: float) -> None:
-        datasets = {sample.dataset for sample in samples}
+        datasets = find_datasets(samples)
         saved_seconds = seconds - _SLOW_SAMPLE_SECONDS * len(samples)
         if self._is_full or saved_seconds < 0 or not data.is_repeatable or datasets & self._excluded or datasets <= data.read_by_batch:
             return
@@ -144,7 +144,7 @@ class SampleCache:
             self._exclude_dataset(number)
 
     def _check_datasets(self, samples: Sequence[Reference]) -> None:
-        for number in {sample.dataset for sample in samples}:
+        for number in find_datasets(samples):
             if number in self._kept and self._kept[number].watch.has_changed():
                 self._exclude_dataset(number)
 
