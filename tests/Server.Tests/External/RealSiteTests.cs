@@ -43,11 +43,11 @@ public sealed class RealSiteTests(SiteFixture sites) : IClassFixture<SiteFixture
     public async Task AServerWithData_LendsItsColumnsClassesAndStatistics_AndKeepsItsTestColumns()
     {
         var yaml = WriteExperiment("source: csv, path: inputs/a.csv, test_path: inputs/b.csv, clients: 1, external_clients: 1, normalise: true");
-        var training = ("a.csv", File.ReadAllBytes(sites["train-0.csv"]));
-        var test = ("b.csv", File.ReadAllBytes(sites["train-2.csv"]));
+        var training = ("a.csv", File.ReadAllBytes(sites["train-2.csv"]));
+        var test = ("b.csv", File.ReadAllBytes(sites["train-0.csv"]));
         var id = (await sites.Running.Submit(yaml, training, test)).Id;
 
-        var end = await Join(sites.CreateRequest(id, 1) with { TestDataFile = sites["simulated/2.csv"] });
+        var end = await Join(sites.CreateRequest(id, 1) with { TestDataFile = sites["simulated/0.csv"] });
 
         var record = sites.Silo.Store.Commit(id, 3)!.Record;
         Assert.Equal(record.TestLoss, record.Extra!["site_loss"]);
