@@ -4,7 +4,7 @@ import pickle
 
 import torch
 
-from starling._data.references import Reference, find_datasets, references, tabulate
+from starling._data.references import Reference, find_datasets, list_rows, references
 
 LARGEST = (1 << 24) - 1
 FIELDS = [[0, 0, 7, 0, 7], [3, 127, LARGEST, LARGEST, LARGEST], [2, 1, 0, 1, 1]]
@@ -16,7 +16,7 @@ def test_every_way_to_read_references_gives_the_same_python_integers():
 
     assert list(samples) == [samples[i] for i in range(len(samples))] == DECODED
     assert list(samples[1:]) == list(pickle.loads(pickle.dumps(samples)))[1:] == DECODED[1:]
-    assert tabulate(samples).tolist() == tabulate(DECODED).tolist()
+    assert list_rows(samples) == list_rows(DECODED) == [7, 2**31 - 1, 2**24]
     assert find_datasets(samples) == find_datasets(DECODED) == {0, 2, 3}
     assert {type(number) for number in [*samples[-1], *next(iter(samples))]} == {int}
 

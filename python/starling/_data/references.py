@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Iterator, List, NamedTuple, Sequence, Set, Union, overload
-
-import numpy as np
-import numpy.typing as npt
 
 FIELDS = 5
 """The float32 numbers of a reference: the dataset, then the row and the seed, each as its upper and lower 24 bits."""
 
-# Multiplying the fields by this matrix gives the dataset, the row and the seed.
-_DECODING = np.array([[1, 0, 0], [0, 1 << 24, 0], [0, 1, 0], [0, 0, 1 << 24], [0, 0, 1]], np.int64)
+_UPPER = float(1 << 24)
 
 
 class Reference(NamedTuple):
@@ -23,14 +20,16 @@ class Reference(NamedTuple):
     seed: int
 
 
+@dataclass
 class References(Sequence[Reference]):
-    """The rows of a table of shape (n, 3). A batch that is read as tensors needs no object for each sample, so those are made on demand."""
+    """Samples by column. A batch that is read as tensors needs no object for each sample, so those are made on demand."""
 
-    def __init__(self, table: npt.NDArray[np.int64]) -> None:
-        self.table = table
+    datasets: List[int]
+    rows: List[int]
+    seeds: List[int]
 
     def __len__(self) -> int:
-        return len(self.table)
+        return len(self.rows)
 
     @overload
     def __getitem__(self, index: int) -> Reference: ...
@@ -40,34 +39,38 @@ class References(Sequence[Reference]):
 
     def __getitem__(self, index: Union[int, slice]) -> Union[Reference, References]:
         if isinstance(index, slice):
-            return References(self.table[index])
-        return Reference(*self.table[index].tolist())
+            return References(self.datasets[index], self.rows[index], self.seeds[index])
+        return Reference(self.datasets[index], self.rows[index], self.seeds[index])
 
     def __iter__(self) -> Iterator[Reference]:
         return iter(self._objects)
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, References) and self.table.tobytes() == other.table.tobytes()
 
     @cached_property
     def _objects(self) -> List[Reference]:
         # The class's own constructor would take most of the time.
         create = tuple.__new__
-        return [create(Reference, values) for values in self.table.tolist()]
+        return [create(Reference, values) for values in zip(self.datasets, self.rows, self.seeds)]
 
 
+# A training step evicts NumPy's code from the cache, so lists are faster for a batch.
 def references(fields: Any) -> References:
-    """Decode the engine's references, shape (n, FIELDS). The result does not share their memory."""
-    return References(np.asarray(fields).astype(np.int64) @ _DECODING)
+    """Decode the engine's references, a tensor or an array of shape (n, FIELDS). The result does not share their memory."""
+    table = fields.tolist()
+    datasets = [int(sample[0]) for sample in table]
+    rows = [int(sample[1] * _UPPER + sample[2]) for sample in table]
+    seeds = [int(sample[3] * _UPPER + sample[4]) for sample in table]
+    return References(datasets, rows, seeds)
 
 
-def tabulate(samples: Sequence[Reference]) -> npt.NDArray[np.int64]:
-    """Return the dataset, the row and the seed of each sample, shape (n, 3)."""
-    return samples.table if isinstance(samples, References) else np.array(samples, np.int64)
+def list_rows(samples: Sequence[Reference]) -> List[int]:
+    """Return the row of each sample."""
+    if isinstance(samples, References):
+        return samples.rows
+    return [sample.row for sample in samples]
 
 
 def find_datasets(samples: Sequence[Reference]) -> Set[int]:
     """Return the datasets to which the samples belong."""
     if isinstance(samples, References):
-        return set(samples.table[:, 0].tolist())
+        return set(samples.datasets)
     return {sample.dataset for sample in samples}

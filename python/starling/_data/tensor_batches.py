@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import sys
-from contextlib import suppress
+from array import array
 from typing import Any, List, Optional, Sequence
-
-import numpy as np
 
 from .vision_batches import resolve_rows
 from .vision_pipeline import inherits_reading, require, unwrap_subsets
@@ -18,13 +16,22 @@ def try_read(data: Any, rows: Sequence[int], room: Any = None) -> Optional[List[
 
     `room` is a tensor that becomes the first result if it has that result's shape, type and device.
     """
-    with suppress(Exception):
+    try:
         data, subsets = unwrap_subsets(data)
         require(inherits_reading(data, "torch.utils.data.dataset", "TensorDataset"))
-        torch, tensors = sys.modules["torch"], vars(data)["tensors"]
-        require(all(type(tensor) is torch.Tensor and tensor.is_contiguous() and not tensor.requires_grad for tensor in tensors))
-        index = torch.from_numpy(np.array(resolve_rows(rows, subsets)))
-        first, *others = tensors
-        fits = room is not None and (room.shape, room.dtype, room.device) == ((len(index), *first.shape[1:]), first.dtype, first.device)
-        return [torch.index_select(first, 0, index, out=room if fits else None), *(other.index_select(0, index) for other in others)]
-    return None
+        torch = sys.modules["torch"]
+        index = torch.frombuffer(array("q", resolve_rows(rows, subsets)), dtype=torch.int64)
+        batch: List[Any] = []
+        for tensor in vars(data)["tensors"]:
+            require(type(tensor) is torch.Tensor and tensor.is_contiguous() and not tensor.requires_grad)
+            if room is not None and not batch and _has_room(room, tensor, len(rows)):
+                batch.append(torch.index_select(tensor, 0, index, out=room))
+            else:
+                batch.append(tensor.index_select(0, index))
+        return batch
+    except Exception:       # reading sample by sample then reports any fault
+        return None
+
+
+def _has_room(room: Any, tensor: Any, rows: int) -> bool:
+    return bool((room.shape, room.dtype, room.device) == ((rows, *tensor.shape[1:]), tensor.dtype, tensor.device))
