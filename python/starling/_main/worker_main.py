@@ -126,7 +126,7 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena, are
     if sys.modules.get("torch") is None:
         return [clients, StateCheck(connection, arena, clients)]
     from .._algorithms.algorithm_worker import AlgorithmWorker
-    from .._model.memory_fill import skip_filling
+    from .._model.memory_fill import SkipFilling
     from .._worker.derivative_calls import DerivativeCalls
     from .._worker.module_calls import ModuleCalls
     from .._worker.native_task import NativeTask
@@ -139,7 +139,7 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena, are
     worker.forms = {"module": ModuleCalls(program, worker), "task": TaskCalls(program, connection, worker)}
     arena.on_resize = worker.place
     # In constructors and checked calls, an uninitialised tensor still gives NaN at once.
-    connection.around_training = lambda: nullcontext() if arena.is_checked else skip_filling()
+    connection.around_training = lambda: nullcontext() if arena.is_checked else SkipFilling()
     connection.around_call = worker.gpu.watch_allocations
     algorithms = AlgorithmWorker(program, connection, worker, areas)
     checks = [StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]

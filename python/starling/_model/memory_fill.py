@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
-from typing import Iterator
-
 import torch
 
 _is_filling = getattr(torch._C, "_get_deterministic_fill_uninitialized_memory", lambda: False)
 _set_filling = getattr(torch._C, "_set_deterministic_fill_uninitialized_memory", lambda _: None)
 
 
-@contextmanager
-def skip_filling() -> Iterator[None]:
-    """Leave new tensors uninitialised within this block."""
-    was_filling = _is_filling()
-    _set_filling(False)
-    try:
-        yield
-    finally:
-        _set_filling(was_filling)
+class SkipFilling:
+    """Leaves new tensors uninitialised within a block. Every step enters one, and a class is faster than `contextmanager`."""
+
+    def __enter__(self) -> None:
+        self._was_filling = _is_filling()
+        _set_filling(False)
+
+    def __exit__(self, *failure: object) -> None:
+        _set_filling(self._was_filling)

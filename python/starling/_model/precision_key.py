@@ -8,7 +8,7 @@ from typing import Any, Callable, Optional, TypeVar, cast
 
 import torch
 
-from .memory_fill import skip_filling
+from .memory_fill import SkipFilling
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 
@@ -49,7 +49,7 @@ def set_flags(precision: str, wants_benchmark: bool) -> ExitStack:
         raise ValueError("precision: the plug-in sets PyTorch's fp32_precision itself; remove that line or this key") from None
     getattr(torch, "set_float32_matmul_precision")("high" if precision == "tf32" else "highest")
     _set_attribute(undo, cudnn, "benchmark", cudnn.benchmark or wants_benchmark)
-    undo.enter_context(skip_filling())
+    undo.enter_context(SkipFilling())
     return undo
 
 
