@@ -266,13 +266,13 @@ def defer_backward_errors():
 
 def count_round_trips():
     """Every line that a worker sends is an answer to the engine or a request to it."""
-    say = starling._protocol.connection.Connection._say
+    write = starling._protocol.connection.Connection._write
 
-    def say_and_count(connection, line):
+    def write_and_count(connection, line):
         counts["round_trips"] += 1
-        say(connection, line)
+        write(connection, line)
 
-    starling._protocol.connection.Connection._say = say_and_count
+    starling._protocol.connection.Connection._write = write_and_count
 
 
 if os.environ.get("CUDA_VISIBLE_DEVICES") in ("0", "1"):

@@ -11,12 +11,15 @@ import os
 import sys
 import threading
 from contextlib import nullcontext, suppress
-from typing import Any, Callable, ContextManager, Optional, Sequence
+from typing import Any, Callable, ContextManager, List, Optional, Sequence
 
 from .._common import seeds
 from . import notes, terminal
 from .calls import TRAINING, bind_calls, engine_call
 from .shared_memory import SharedFile
+
+# Unlike `json.loads`, its `raw_decode` runs no regular expressions.
+_DECODER = json.JSONDecoder()
 
 
 class _EngineGone(BaseException):
@@ -27,7 +30,7 @@ class Connection:
     """Takes over the standard streams. What user code prints then goes to the terminal."""
 
     def __init__(self) -> None:
-        self._answers = os.fdopen(os.dup(1), "w", encoding="utf-8")
+        self._answers = os.fdopen(os.dup(1), "wb")
         # An algorithm may prefetch its batches on another thread.
         self._asking = threading.RLock()
         self.around_training: Callable[[], ContextManager[None]] = nullcontext
@@ -79,23 +82,33 @@ class Connection:
             raise _EngineGone
 
     def _answer(self, line: str) -> None:
-        name, *arguments = json.loads(line)
+        name, *arguments = _DECODER.raw_decode(line)[0]
         try:
             with self.around_call():
                 answer = self.dispatch(name, arguments)
-            self._say(["ok", answer, notes.take()])
+            self._send_answer(answer, notes.take())
         except (Exception, SystemExit) as failure:
             self._say(["error", self._explain(failure), notes.take(), type(failure).__name__])
 
     # A gradient is requested in every step, and with a small model, json.dumps would be a noticeable part of it.
     def _send_request(self, request: Sequence[Any]) -> None:
         if request[0] == "gradient":
-            os.write(self._answers.fileno(), b'["gradient",%d,%s]\n' % (request[1], b"true" if request[2] else b"false"))
+            self._write(b'["gradient",%d,%s]\n' % (request[1], b"true" if request[2] else b"false"))
         else:
             self._say(request)
 
+    # The same holds for the answer to the engine's call for a gradient.
+    def _send_answer(self, answer: Any, findings: List[List[str]]) -> None:
+        if type(answer) is int and not findings:
+            self._write(b'["ok", %d, []]\n' % answer)
+        else:
+            self._say(["ok", answer, findings])
+
     def _say(self, line: Any) -> None:
-        self._answers.write(json.dumps(line) + "\n")
+        self._write(json.dumps(line).encode() + b"\n")
+
+    def _write(self, line: bytes) -> None:
+        self._answers.write(line)
         self._answers.flush()
 
 

@@ -22,8 +22,9 @@ internal sealed class UpcomingBatches(IReadOnlyList<SampleReferences> batches)
         for (; _announced < Math.Min(batches.Count, _current + Ahead); _announced++)
         {
             // Until it starts loaders, the worker only needs to know that batches can be announced.
-            if (_announced > 0 && !process.HasLoaders)
+            if (process is { ExpectsBatches: true, HasLoaders: false })
                 continue;
+            process.ExpectsBatches = true;
             var bytes = MemoryMarshal.AsBytes<float>(batches[_announced].GatherAll());
             process.Defer(WorkerCall.ExpectSamples(Convert.ToBase64String(bytes), _announced == 0));
         }

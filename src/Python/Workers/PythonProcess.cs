@@ -11,6 +11,7 @@ namespace Starling.Python.Workers;
 /// <param name="gpu">The index of its GPU, or null for the CPU.</param>
 internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
 {
+    private readonly CallCodec _codec = new();
     private SharedMemory? _arena;
     private long _size;
     private int _dim;
@@ -43,6 +44,9 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
 
     /// <summary>Whether it has ever started processes that read a task's samples ahead.</summary>
     public bool HasLoaders { get; private set; }
+
+    /// <summary>Whether its task has been told that batches can be announced.</summary>
+    public bool ExpectsBatches { get; set; }
 
     public bool IsDisposed => pipe.IsDisposed;
 
@@ -107,18 +111,18 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
         var isFirstCall = !pipe.HasAnswered;
         var start = Stopwatch.GetTimestamp();
         _isIdle = false;
-        pipe.WriteLine(JsonSerializer.Serialize(call.Message));
+        pipe.WriteLine(_codec.Encode(call));
         while (true)
         {
-            using var document = JsonDocument.Parse(pipe.ReadAnswer());
-            var answer = document.RootElement;
+            var answer = _codec.Decode(pipe.ReadAnswer());
             LastAnswer = Stopwatch.GetTimestamp();
             BusyTime += Stopwatch.GetElapsedTime(start, LastAnswer);
-            _isIdle = answer[0].GetString() is "ok" or "error";
+            var kind = answer[0].GetString();
+            _isIdle = kind is "ok" or "error";
             if (_isIdle && answer.GetArrayLength() > 2 && answer[2].GetArrayLength() > 0)
                 HandleFindings(answer[2]);
             if (_isIdle)
-                return answer[0].GetString() == "ok" ? answer[1].Clone() : throw ReadFailure(answer, isFirstCall);
+                return kind == "ok" ? answer[1] : throw ReadFailure(answer, isFirstCall);
             _openRequests++;
             serve?.Invoke(answer);
             _isIdle = false;
@@ -214,6 +218,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     {
         Model = null;
         _algorithm = null;
+        ExpectsBatches = false;
     }
 
     /// <summary>Lets it end after this use, since it holds memory that nobody needs any more.</summary>
