@@ -1,5 +1,7 @@
 """A worker's gradient of a task, as the engine asks for it through shared memory, against plain PyTorch."""
 
+from types import SimpleNamespace
+
 import pytest
 import torch
 from torch import nn
@@ -8,6 +10,7 @@ from torch.utils.data import TensorDataset
 
 from starling import Task
 from starling._protocol.connection import Arena
+from starling._protocol.shared_core import SharedCore
 from starling._task.task_network import TaskNetwork, TaskTraits, base_hash
 from starling._worker.model_calls import Worker
 
@@ -43,7 +46,7 @@ def resize(arena, vectors):
 
 def start_worker(task):
     arena = Arena()
-    worker = Worker(None, None, arena)
+    worker = Worker(None, SimpleNamespace(core=SharedCore()), arena)
     arena.on_resize = worker.place
     network = TaskNetwork(task, DESCRIPTION)
     network.adopt(TaskTraits(base=base_hash(network.untrained, [])))

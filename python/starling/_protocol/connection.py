@@ -16,6 +16,7 @@ from typing import Any, Callable, ContextManager, List, Optional, Sequence
 from .._common import seeds
 from . import notes, terminal
 from .calls import TRAINING, bind_calls, engine_call
+from .shared_core import SharedCore
 from .shared_memory import SharedFile
 
 # Unlike `json.loads`, its `raw_decode` runs no regular expressions.
@@ -37,6 +38,7 @@ class Connection:
         """Returns the context in which a training call runs."""
         self.around_call: Callable[[], ContextManager[None]] = nullcontext
         """Returns the context in which each line of the engine is answered."""
+        self.core = SharedCore()
         os.dup2(2, 1)
         getattr(sys.stdout, "reconfigure")(line_buffering=True)
         terminal.share_output()
@@ -47,7 +49,7 @@ class Connection:
         self._methods = bind_calls([self, *handlers])
         self._explain = explain
         with suppress(_EngineGone, BrokenPipeError):
-            for line in iter(self._calls.readline, ""):
+            for line in iter(self._read_line, ""):
                 self._answer(line)
 
     def dispatch(self, name: str, arguments: Sequence[Any]) -> Any:
@@ -72,14 +74,20 @@ class Connection:
         """Send a request during one of the engine's calls, and wait for an empty line. Until then, the engine may make nested calls."""
         with self._asking:
             self._send_request(request)
-            line = self._calls.readline()
+            line = self._read_line()
             if line.strip():
                 with seeds.preserved():
                     while line.strip():
                         self._answer(line)
-                        line = self._calls.readline()
+                        line = self._read_line()
         if not line:
             raise _EngineGone
+
+    def _read_line(self) -> str:
+        try:
+            return self._calls.readline()
+        finally:
+            self.core.release()
 
     def _answer(self, line: str) -> None:
         name, *arguments = _DECODER.raw_decode(line)[0]
@@ -99,10 +107,11 @@ class Connection:
 
     # The same holds for the answer to the engine's call for a gradient.
     def _send_answer(self, answer: Any, findings: List[List[str]]) -> None:
+        core = self.core.hold_if_wanted()
         if type(answer) is int and not findings:
-            self._write(b'["ok", %d, []]\n' % answer)
+            self._write(b'["ok", %d, [], %d]\n' % (answer, core))
         else:
-            self._say(["ok", answer, findings])
+            self._say(["ok", answer, findings, core])
 
     def _say(self, line: Any) -> None:
         self._write(json.dumps(line).encode() + b"\n")

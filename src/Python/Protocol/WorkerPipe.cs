@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text.Json;
 
 namespace Starling.Python.Protocol;
 
@@ -9,6 +10,8 @@ namespace Starling.Python.Protocol;
 internal sealed class WorkerPipe(Process process, string preamble) : IDisposable
 {
     private readonly Lock _lock = new();
+    private readonly CallCodec _codec = new();
+    private readonly SharedCore _core = new();
     private string? _preamble = preamble;
 
     /// <summary>The program that was started.</summary>
@@ -18,38 +21,14 @@ internal sealed class WorkerPipe(Process process, string preamble) : IDisposable
 
     public bool IsDisposed { get; private set; }
 
+    /// <summary>Sends a call, and returns the worker's answer or its next request.</summary>
+    /// <param name="call">The call, or null to tell the worker that its request has been served.</param>
     /// <exception cref="StarlingException">The process has ended.</exception>
-    public void WriteLine(string line)
+    public JsonElement Exchange(WorkerCall? call)
     {
-        try
-        {
-            process.StandardInput.WriteLine(_preamble + line);
-            process.StandardInput.Flush();
-            _preamble = null;
-        }
-        catch (IOException)
-        {
-            throw DescribeExit();
-        }
-    }
-
-    /// <exception cref="StarlingException">The process has ended.</exception>
-    public string ReadAnswer()
-    {
-        // A wrapper script or the interpreter may print something before the worker takes over the standard output.
-        while (WorkerInput.ReadLine(process.StandardOutput) is { } line)
-        {
-            var start = HasAnswered ? 0 : FindAnswer(line);
-            if (start >= 0)
-            {
-                HasAnswered = true;
-                return line[start..];
-            }
-
-            Console.Error.WriteLine(line);
-        }
-
-        throw DescribeExit();
+        var answer = _codec.Decode(ExchangeLines(call is null ? "" : _codec.Encode(call)));
+        _core.Record(answer[0].ValueEquals("ok") && answer.GetArrayLength() > 3 ? answer[3].GetInt32() : SharedCore.NoCore);
+        return answer;
     }
 
     /// <summary>Kills the process and its descendants, because Python may be the child of a wrapper script.</summary>
@@ -85,6 +64,53 @@ internal sealed class WorkerPipe(Process process, string preamble) : IDisposable
 
         process.StandardOutput.Dispose();
         process.Dispose();
+    }
+
+    private string ExchangeLines(string line)
+    {
+        var hasJoined = _core.TryJoin();
+        try
+        {
+            WriteLine(line);
+            return ReadAnswer();
+        }
+        finally
+        {
+            if (hasJoined)
+                _core.Leave();
+        }
+    }
+
+    private void WriteLine(string line)
+    {
+        try
+        {
+            process.StandardInput.WriteLine(_preamble + line);
+            process.StandardInput.Flush();
+            _preamble = null;
+        }
+        catch (IOException)
+        {
+            throw DescribeExit();
+        }
+    }
+
+    private string ReadAnswer()
+    {
+        // A wrapper script or the interpreter may print something before the worker takes over the standard output.
+        while (WorkerInput.ReadLine(process.StandardOutput) is { } line)
+        {
+            var start = HasAnswered ? 0 : FindAnswer(line);
+            if (start >= 0)
+            {
+                HasAnswered = true;
+                return line[start..];
+            }
+
+            Console.Error.WriteLine(line);
+        }
+
+        throw DescribeExit();
     }
 
     // The first match counts, because the answer itself may contain a list that starts with the name "error" or "ok".

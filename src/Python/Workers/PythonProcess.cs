@@ -11,7 +11,6 @@ namespace Starling.Python.Workers;
 /// <param name="gpu">The index of its GPU, or null for the CPU.</param>
 internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
 {
-    private readonly CallCodec _codec = new();
     private SharedMemory? _arena;
     private long _size;
     private int _dim;
@@ -111,10 +110,9 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
         var isFirstCall = !pipe.HasAnswered;
         var start = Stopwatch.GetTimestamp();
         _isIdle = false;
-        pipe.WriteLine(_codec.Encode(call));
+        var answer = pipe.Exchange(call);
         while (true)
         {
-            var answer = _codec.Decode(pipe.ReadAnswer());
             LastAnswer = Stopwatch.GetTimestamp();
             BusyTime += Stopwatch.GetElapsedTime(start, LastAnswer);
             var kind = answer[0].GetString();
@@ -128,7 +126,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
             _isIdle = false;
             _openRequests--;
             start = Stopwatch.GetTimestamp();
-            pipe.WriteLine("");
+            answer = pipe.Exchange(call: null);
         }
     }
 
