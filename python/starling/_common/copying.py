@@ -14,7 +14,7 @@ def copy_all(targets: Sequence[Tensor], sources: Sequence[Tensor]) -> None:
     copy_group = getattr(torch, "_foreach_copy_", None)
     groups: Dict[Any, Tuple[List[Tensor], List[Tensor]]] = {}
     for target, source in zip(targets, sources):
-        if target.is_cpu or copy_group is None or target.dtype != source.dtype or target.device != source.device:
+        if getattr(target, "is_cpu") or copy_group is None or target.dtype != source.dtype or target.device != source.device:
             target.copy_(source)
             continue
         group = groups.setdefault((target.dtype, target.device), ([], []))

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from typing import ContextManager
+
 import torch
 
 _is_filling = getattr(torch._C, "_get_deterministic_fill_uninitialized_memory", lambda: False)
 _set_filling = getattr(torch._C, "_set_deterministic_fill_uninitialized_memory", lambda _: None)
 
 
-class SkipFilling:
+class SkipFilling(ContextManager[None]):
     """Leaves new tensors uninitialised within a block. Every step enters one, and a class is faster than `contextmanager`."""
 
     def __enter__(self) -> None:
