@@ -11,7 +11,7 @@ lint() (
   mypy --strict --disable-error-code import studies/papers/*.py examples/clients/loop/*.py || code=1
   cd python || exit
   mypy --python-executable /usr/bin/python3 || code=1
-  flake8 . ../tools/docs ../tests/{coverage,forking,runner} ../examples/{python,lora,tasks,hospitals,clients/loop} ../studies ../bench/{commands,steps.py,gpu_host.py,gossip.py,gpt.py,modules.py,module_variants.py,resnet.py,tables.py,task.py,published/diloco_measured.py} || code=1
+  flake8 . ../tools/docs ../tests/{coverage,forking,runner} ../examples/{python,lora,tasks,hospitals,clients/loop} ../studies ../bench/{commands,gpu,steps.py,gossip.py,gpt.py,modules.py,module_variants.py,resnet.py,tables.py,task.py,published/diloco_measured.py} || code=1
   exit $code
 )
 
