@@ -56,7 +56,7 @@ internal sealed class StateCache : IEvictable
     /// <param name="isCopy">Whether it can be read again from elsewhere, so that it is discarded instead of spilled.</param>
     public CacheEntry Put(Lease value, bool isCopy)
     {
-        var bytes = value.Value is WireBuffer message ? message.Length : Codec.Size(value.Value);
+        var bytes = value.Value is WireBuffer message ? CountBytes(message) : Codec.Size(value.Value);
         var entry = new CacheEntry(value, bytes)
         {
             IsCopy = isCopy,
@@ -178,8 +178,11 @@ internal sealed class StateCache : IEvictable
         _file.Close();
     }
 
-    // Messages are always in the heap. States on a GPU are not, and reading them may have to wait for a worker.
+    // The heap's budget holds its lock meanwhile, and reading vectors on a GPU may have to wait for a worker that needs that lock.
     public long Evict(long bytes) => Evict(bytes, onlyMessages: _areStatesOnDevice);
+
+    // On a device, a compressed vector takes as much memory as a dense one.
+    private static int CountBytes(WireBuffer message) => (int)Math.Clamp(message.DeviceFields?.Bytes ?? 0, message.Length, int.MaxValue);
 
     private long Evict(long bytes, bool onlyMessages)
     {
@@ -229,7 +232,7 @@ internal sealed class StateCache : IEvictable
     {
         lock (_gate)
         {
-            if (_resident.FirstOrDefault(entry => entry.IsMessage || !onlyMessages) is not { } entry)
+            if (_resident.FirstOrDefault(entry => !onlyMessages || entry.IsMessageInHeap) is not { } entry)
                 return null;
             return (entry, entry.Value!.Share(), Unlink(entry));
         }
@@ -297,10 +300,13 @@ internal sealed class StateCache : IEvictable
 /// <summary>A state or message in a <see cref="StateCache"/>. Only the cache changes it, under its lock.</summary>
 internal sealed class CacheEntry(Lease value, int bytes)
 {
-    /// <summary>The encoded length.</summary>
+    /// <summary>The encoded length, or the size of a message's vectors on a device if that is larger.</summary>
     public int Bytes { get; } = bytes;
 
     public bool IsMessage { get; } = value.Value is WireBuffer;
+
+    /// <summary>Whether it is a message that can be spilled without waiting for a device.</summary>
+    public bool IsMessageInHeap => Value?.Value is WireBuffer { DeviceFields: not { LacksBytes: true } };
 
     public SharedVector[] SharedVectors { get; init; } = [];
 
