@@ -9,11 +9,14 @@ It also follows these rules of CUDA, which were read in PyTorch's sources:
 - Some operators have no deterministic kernel. They fail in the strict mode, and otherwise warn.
 - `module.to` keeps the Parameter objects.
 
-A test sets `name` and `memory_limit` in its plug-in, or with the variables SECOND_DEVICE_NAME and SECOND_DEVICE_BYTES.
+It has the streams, the pinned memory and the CUDA graphs that lanes use. lazy_lanes.py makes the streams late.
+
+A test sets `name`, `memory_limit` and `faults` in its plug-in, or the first two with the variables SECOND_DEVICE_NAME and SECOND_DEVICE_BYTES.
 """
 
 import os
 import random
+import types
 import warnings
 import weakref
 from collections import Counter
@@ -23,15 +26,19 @@ from torch.utils.backend_registration import _setup_privateuseone_for_python_bac
 
 import starling._protocol.connection
 import starling._gpu.gpu
+import starling._gpu.graph_lane
 
 name = os.environ.get("SECOND_DEVICE_NAME", "Second device")
 memory_limit = int(os.environ.get("SECOND_DEVICE_BYTES", 1 << 62))
+faults = set()              # "capture", "replay" and "pinning"
 transferred = Counter()     # bytes, by the number of elements of the tensor
-counts = Counter()          # round_trips, scalar_reads, uploads, downloads, operations, live_bytes and peak_bytes
+counts = Counter()          # round_trips, scalar_reads, uploads, downloads, operations, live_bytes, peak_bytes, failed_allocations, captures and replays
 
 _LOST = "CUDA error: device-side assert triggered"
 _is_lost = False
 _storages = set()
+_pinned = set()
+_capturing = None
 _OWNER = os.getpid()
 _ASSERTING = ("nll_loss", "embedding", "index", "gather", "scatter")
 _NOT_DETERMINISTIC = {"aten::_adaptive_avg_pool2d_backward": "adaptive_avg_pool2d_backward_cuda", "aten::histc": "_histc_cuda"}
@@ -51,6 +58,108 @@ class Generator:
 
     def set_state(self, state):
         self.manual_seed(0)
+
+    def clone_state(self):
+        return torch.default_generator
+
+    def graphsafe_get_state(self):
+        return None
+
+    def graphsafe_set_state(self, state):
+        pass
+
+
+class Stream:
+    """Work runs at once. lazy_lanes.py makes it as late as the streams allow."""
+
+    def wait_stream(self, other):
+        pass
+
+    def synchronize(self):
+        reject_in_capture()
+
+    def record_event(self):
+        return types.SimpleNamespace(query=lambda: True)
+
+
+class Graph:
+    """
+    Stands for a CUDA graph. It records the operators of a step with their tensors, and replays them without the step's Python code. A
+    capture changes no tensor, and fails if the host reads or supplies a value.
+    """
+
+    def __init__(self):
+        self._calls = []
+
+    def capture_begin(self, pool, capture_error_mode):
+        global _capturing
+        _capturing = self
+        self._created = set()
+        self._overwritten = []
+        self._random_state = torch.get_rng_state()
+
+    def capture_end(self):
+        global _capturing
+        _capturing = None
+        for tensor, values in reversed(self._overwritten):
+            tensor.copy_(values)
+        torch.set_rng_state(self._random_state)
+        self._overwritten = []
+        if "capture" in faults:
+            raise RuntimeError("CUDA error: operation failed due to a previous error during capture")
+        counts["captures"] += 1
+
+    def record(self, operation, args, kwargs, run):
+        """Runs an operator on host tensors, so that the step can go on, and remembers it."""
+        for tensor in list_written(operation, args, kwargs):
+            if tensor.untyped_storage()._cdata not in self._created:
+                self._overwritten.append((tensor, tensor.clone()))
+        result = run()
+        if isinstance(result, (bool, int, float)):
+            reject_in_capture()
+        if not operation.is_view:
+            is_new = not operation._schema.is_mutable
+            outputs = list_tensors(result) if is_new else []
+            self._created.update(tensor.untyped_storage()._cdata for tensor in outputs)
+            self._calls.append((operation, args, kwargs, outputs))
+        return result
+
+    def replay(self):
+        counts["replays"] += 1
+        for operation, args, kwargs, outputs in self._calls:
+            for output, values in zip(outputs, list_tensors(operation(*args, **kwargs))):
+                output.copy_(values)
+            if "replay" in faults and kwargs.get("out") is not None:
+                kwargs["out"].mul_(1.001)
+
+
+class Runtime:
+    def cudaHostRegister(self, address, size, flags):
+        if "pinning" in faults:
+            return 1
+        assert address not in _pinned, "memory was unmapped while it was pinned"
+        _pinned.add(address)
+        return 0
+
+    def cudaHostUnregister(self, address):
+        _pinned.remove(address)
+
+
+def reject_in_capture():
+    if _capturing is not None:
+        raise RuntimeError("CUDA error: operation not permitted when stream is capturing")
+
+
+def list_tensors(value):
+    if isinstance(value, torch.Tensor):
+        return [value]
+    return [tensor for item in value for tensor in list_tensors(item)] if isinstance(value, (list, tuple)) else []
+
+
+def list_written(operation, args, kwargs):
+    values = dict(zip((argument.name for argument in operation._schema.arguments), args), **kwargs)
+    written = [argument.name for argument in operation._schema.arguments if argument.alias_info and argument.alias_info.is_write]
+    return list_tensors([values.get(name) for name in written])
 
 
 def is_in_fork():
@@ -100,6 +209,23 @@ def run_kernel(operation, args, kwargs):
         raise
 
 
+def launch(operation, args, kwargs):
+    if _capturing is None:
+        return run_kernel(operation, args, kwargs)
+    return _capturing.record(operation, args, kwargs, lambda: run_kernel(operation, args, kwargs))
+
+
+def watch_lanes(observe):
+    """Calls `observe` with the number of samples before each gradient of a lane, which need not run any backward pass in Python."""
+    compute = starling._gpu.graph_lane.GraphLane.compute_gradient
+
+    def observe_and_compute(lane, x, place, rows, *others):
+        observe(rows)
+        return compute(lane, x, place, rows, *others)
+
+    starling._gpu.graph_lane.GraphLane.compute_gradient = observe_and_compute
+
+
 def fail():
     """Raises the error of a device-side assertion. As on a GPU, every later operation raises it too."""
     global _is_lost
@@ -119,6 +245,7 @@ def allocate(host):
     if storage._cdata in _storages:
         return
     if counts["live_bytes"] + size > memory_limit:
+        counts["failed_allocations"] += 1
         raise_error(torch.OutOfMemoryError(f"CUDA out of memory. Tried to allocate {size} bytes. GPU 0 has a capacity of {memory_limit} bytes."))
     _storages.add(storage._cdata)
     counts["live_bytes"] += size
@@ -132,6 +259,7 @@ def release(key, size):
 
 
 def count_transfer(direction, host):
+    reject_in_capture()
     counts[direction] += 1
     transferred[host.numel()] += host.nbytes
 
@@ -172,7 +300,7 @@ class OnDevice(torch.Tensor):
         leaves_device = kwargs.get("device") is not None and torch.device(kwargs["device"]).type == "cpu"
         if "device" in kwargs:
             kwargs["device"] = torch.device("cpu")
-        result = run_kernel(operation, args, kwargs)
+        result = launch(operation, args, kwargs)
         if leaves_device:
             count_transfer("downloads", result)
             return result
@@ -199,7 +327,7 @@ def copy(into, source):
     require_context()
     if isinstance(into, OnDevice) != isinstance(source, OnDevice):
         count_transfer("uploads" if isinstance(into, OnDevice) else "downloads", unwrap(source))
-    unwrap(into).copy_(unwrap(source))
+    launch(torch.ops.aten.copy_.default, (unwrap(into), unwrap(source)), {})
     return into
 
 
@@ -227,6 +355,9 @@ def install():
             torch.cuda.is_available, torch.cuda.get_device_name = real
 
     starling._gpu.gpu.Gpu.open_gpu = open_second
+    starling._gpu.gpu.count_failed_allocations = lambda device: counts["failed_allocations"]
+    torch.cuda.get_device_properties = lambda index: types.SimpleNamespace(total_memory=memory_limit)
+    imitate_streams_and_graphs()
     count_round_trips()
     torch.cuda.default_generators = (Generator(),)
     torch.cuda._is_in_bad_fork = is_in_fork
@@ -234,6 +365,18 @@ def install():
     imitate_fused_attention()
     defer_backward_errors()
     return library
+
+
+def imitate_streams_and_graphs():
+    cuda = torch.cuda
+    cuda.Stream = cuda.default_stream = Stream
+    cuda.set_stream = lambda stream: None
+    cuda.synchronize = cuda.empty_cache = reject_in_capture
+    cuda.cudart = Runtime
+    cuda.graph_pool_handle = object
+    cuda.CUDAGraph = Graph
+    torch._C._cuda_clearCublasWorkspaces = lambda: None
+    torch._C._cuda_endAllocateToPool = lambda device, pool: None
 
 
 def imitate_fused_attention():

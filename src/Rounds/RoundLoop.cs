@@ -13,6 +13,9 @@ internal sealed class RoundLoop
     /// <param name="share">The run's share of a study's cores and memory, or null if it runs alone.</param>
     public RoundLoop(RunSetup setup, RunBudget.Share? share = null)
     {
+        // The threads of lanes mostly wait for the GPU, so a study's cores do not limit them.
+        if (setup.Architecture.Lanes is not null)
+            share = null;
         var parallelism = setup.Experiment.Parallelism!.Value;
         var threads = share?.ReserveThreads() ?? MemoryEstimate.Of(setup).LimitThreads(parallelism);
         _share = share;

@@ -1,1 +1,1 @@
-"""A worker's GPU: the engine's vectors on it, their operations, gradient steps, and the timing of `starling doctor`."""
+"""A worker's GPU: the engine's vectors on it, their operations, gradient steps, lanes, and the timing of `starling doctor`."""

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import base64
 from typing import Any, Dict, List, NamedTuple, Optional, Sequence
 
+import torch
 from torch import Tensor
 
 FORMAT = 1
@@ -40,6 +42,14 @@ class Node:
 def resolve_shape(shape: Sequence[int], batch_size: int) -> List[int]:
     """Return the sizes for one batch. In a graph, -k stands for k times the batch size."""
     return [-size * batch_size if size < 0 else size for size in shape]
+
+
+def decode_constants(graph: Json, encoded: dict[str, str]) -> dict[str, Tensor]:
+    """Return the constants of a graph, given their float32 values in Base64."""
+    return {
+        name: torch.frombuffer(bytearray(base64.b64decode(encoded[name])), dtype=torch.float32).view(shape)
+        for name, shape in graph["constants"].items()
+    }
 
 
 def list_tensors(value: Any) -> List[Tensor]:

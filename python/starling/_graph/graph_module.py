@@ -1,5 +1,5 @@
 """
-A built-in model as a PyTorch module, so that it can train on a GPU without the engine's own libtorch.
+A layer graph as a PyTorch module. It computes on a GPU whatever the lanes do not, such as the outputs of a layer or a Hessian.
 
 If an experiment has no Python plug-in, the engine starts its workers with this file instead.
 """
@@ -7,68 +7,70 @@ If an experiment has no Python plug-in, the engine starts its workers with this 
 from __future__ import annotations
 
 import json
-from typing import Any, Dict, List, Tuple, Union
 
 import torch
 from torch import Tensor, nn
+from torch.nn.modules.batchnorm import _BatchNorm
 
 from . import graph_interpreter
-from .graph_format import Json
+from .graph_format import Json, decode_constants
 
 
 class GraphModule(nn.Module):
-    """Computes a layer graph without constants, given as JSON. Its tensors have the graph's names, and the engine sets their values."""
+    """Computes a graph, given as JSON with its constants in Base64. Its tensors are numbered, and the engine sets their values."""
 
-    def __init__(self, graph: str) -> None:
+    def __init__(self, graph: str, constants: dict[str, str]) -> None:
         super().__init__()
         self._graph: Json = json.loads(graph)
-        self._norms: List[nn.BatchNorm2d] = []
-        for name, shape in self._graph["parameters"].items():
-            path, _, leaf = name.rpartition(".")
-            self._find_owner(path).register_parameter(leaf, nn.Parameter(torch.zeros(shape)))
         self._cumulative = _average_cumulatively(self._graph["training"])
+        for number, shape in enumerate(self._graph["parameters"].values()):
+            self.register_parameter(f"parameter{number}", nn.Parameter(torch.zeros(shape)))
+        for number, values in enumerate(decode_constants(self._graph, constants).values()):
+            self.register_buffer(f"constant{number}", values)
+        self.statistics = _Statistics(self._graph)
+
+    def forward(self, x: Tensor) -> Tensor | tuple[Tensor, ...]:
         # `named_parameters` is too slow for every step.
-        self._tables = [(f"{path}." if path else "", table) for path, layer in self.named_modules() for table in _list_tables(layer)]
-
-    def forward(self, x: Tensor) -> Union[Tensor, Tuple[Tensor, ...]]:
-        tensors: Dict[str, Tensor] = {prefix + name: tensor for prefix, table in self._tables for name, tensor in table.items()}
-        samples = x.reshape(len(x), *self._graph["input"])
-        outputs = graph_interpreter.run(self._choose_program(), tensors, samples)
+        names = [*self._graph["parameters"], *self._graph["constants"], *self._graph["buffers"]]
+        values = [*self._parameters.values(), *self._buffers.values(), *self.statistics.list_tensors()]
+        tensors = {name: tensor for name, tensor in zip(names, values) if tensor is not None}
+        outputs = graph_interpreter.run(self._choose_program(), tensors, x.reshape(len(x), *self._graph["input"]))
         return outputs[0] if len(outputs) == 1 else tuple(outputs)
-
-    def _find_owner(self, path: str) -> nn.Module:
-        owner: nn.Module = self
-        for part in filter(None, path.split(".")):
-            if part not in owner._modules:
-                is_last = f".{path}".endswith(f".{part}")
-                owner.add_module(part, self._create_layer(path) if is_last else nn.Module())
-            owner = owner.get_submodule(part)
-        return owner
-
-    # The worker freezes and recomputes statistics by changing BatchNorm modules. They hold the tensors, but are never called.
-    def _create_layer(self, path: str) -> nn.Module:
-        shape = self._graph["buffers"].get(f"{path}.running_mean")
-        if shape is None:
-            return nn.Module()
-        self._norms.append(nn.BatchNorm2d(shape[0]))
-        return self._norms[-1]
 
     def _choose_program(self) -> Json:
         program: Json
         if not self.training:
             program = self._graph["evaluation"]
-        elif any(not norm.training for norm in self._norms):
-            program = self._graph["frozen"]
-        elif any(norm.momentum is None for norm in self._norms):
+        elif not self.statistics.training:
+            program = self._graph.get("frozen", self._graph["training"])
+        elif self.statistics.momentum is None:
             program = self._cumulative
         else:
             program = self._graph["training"]
         return program
 
 
-def _list_tables(layer: nn.Module) -> List[Dict[str, Any]]:
-    tables: List[Dict[str, Any]] = [layer._buffers, layer._parameters]
-    return [table for table in tables if table]
+class _Statistics(_BatchNorm):
+    """Holds all changing buffers, and is never called. The worker freezes and recomputes statistics by changing BatchNorm modules."""
+
+    def __init__(self, graph: Json) -> None:
+        self._variances: set[int] = set()
+        self._names: list[str] = []
+        super().__init__(1, affine=False, track_running_stats=False)
+        variances = {node["inputs"][4] for node in graph["training"]["nodes"] if node["op"] == "batch_norm"}
+        for number, (name, shape) in enumerate(graph["buffers"].items()):
+            self._names.append(f"buffer{number}")
+            self.register_buffer(self._names[-1], torch.empty(shape))
+            if name in variances:
+                self._variances.add(number)
+        self.reset_running_stats()
+
+    def list_tensors(self) -> list[Tensor]:
+        return [getattr(self, name) for name in self._names]
+
+    def reset_running_stats(self) -> None:
+        for number, tensor in enumerate(self.list_tensors()):
+            tensor.fill_(1 if number in self._variances else 0)
 
 
 def _average_cumulatively(program: Json) -> Json:

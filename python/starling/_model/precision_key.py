@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from typing import Any, Callable, Optional, TypeVar, cast
 
 import torch
@@ -26,6 +26,26 @@ class Autocast:
             return function(*arguments, **keywords)
         with getattr(torch, "autocast")(self._device_type, torch.bfloat16):
             return function(*arguments, **keywords)
+
+
+class Flags:
+    """The flags that `set_flags` changes, as they are when this is created. cuDNN's benchmarking counts as off."""
+
+    def __init__(self) -> None:
+        self._values: tuple[str, bool] | None = None
+        # A plug-in that sets `fp32_precision` cannot be used with the key, so nothing changes its flags.
+        with suppress(RuntimeError):
+            self._values = torch.get_float32_matmul_precision(), bool(torch.backends.cudnn.allow_tf32)
+
+    def apply(self) -> ExitStack:
+        """Set the flags to these values, and return what restores the current ones."""
+        undo = ExitStack()
+        _set_attribute(undo, torch.backends.cudnn, "benchmark", False)
+        if self._values is not None:
+            undo.callback(torch.set_float32_matmul_precision, torch.get_float32_matmul_precision())
+            getattr(torch, "set_float32_matmul_precision")(self._values[0])
+            _set_attribute(undo, torch.backends.cudnn, "allow_tf32", self._values[1])
+        return undo
 
 
 def under_autocast(method: Function) -> Function:

@@ -22,7 +22,8 @@ _NO_KERNEL = re.compile(r"([^\n:]+) does not have a deterministic implementation
 class StrictMode:
     """The mode of one model. `obstacle` is an operator of the model that is known to have no deterministic kernel."""
 
-    def __init__(self, is_wanted: bool = False, obstacle: Optional[str] = None) -> None:
+    def __init__(self, is_wanted: bool = False, obstacle: Optional[str] = None, report: Callable[[str], None] = notes.add) -> None:
+        self._report = report
         self._is_wanted = is_wanted
         self._obstacle = obstacle
         self._is_active = False
@@ -48,7 +49,7 @@ class StrictMode:
         result = call()
         # Several runs may share the model, and each needs the note.
         if self._obstacle is not None:
-            notes.add(
+            self._report(
                 f"PyTorch has no deterministic GPU kernel for {self._obstacle}, so this run may not be reproducible; to make it so, "
                 "replace that operator or compute it on the CPU."
             )

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Starling.Python.Gpu;
 using Starling.Python.Workers;
 using Starling.Training.Devices;
 

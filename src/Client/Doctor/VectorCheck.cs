@@ -1,5 +1,5 @@
 using Starling.Algorithms.Vectors;
-using Starling.Python.Workers;
+using Starling.Python.Gpu;
 
 namespace Starling.Client.Doctor;
 
@@ -148,18 +148,18 @@ internal static class VectorCheck
         return checksum;
     }
 
-    // The definition is that of vector_operations.py.
+    // The definition is that of vector_operations.py, for a vector of one part.
     private static long ComputeChecksum(float[] values)
     {
         ulong total = 0;
         for (var j = 0; j < values.Length; j++)
         {
-            var hash = ((ulong)(j + 1) * 0x9E3779B97F4A7C15) + (ulong)BitConverter.SingleToInt32Bits(values[j]);
-            hash *= 0xBF58476D1CE4E5B9;
-            hash ^= hash >> 32;
-            hash *= 0x94D049BB133111EB;
-            hash ^= hash >> 32;
-            total += hash;
+            var factor = (ulong)(j + 1) * 0x9E3779B97F4A7C15;
+            factor *= 0xBF58476D1CE4E5B9;
+            factor ^= factor >> 32;
+            factor *= 0x94D049BB133111EB;
+            factor ^= factor >> 32;
+            total += (factor | 1) * (ulong)BitConverter.SingleToInt32Bits(values[j]);
         }
 
         return (long)total;

@@ -48,13 +48,17 @@ internal static class TranslatedModel
             Module = module with
             {
                 ReadParameters = state.Read,
-                Notes = [$"{name} runs on Starling's native kernels, so its Python code is not called during the run."],
+                Notes = [$"{name} {DescribeBackend(task)}, so its Python code is not called during the run."],
                 Unused = file.Origin.Unused,
                 NeedsConstructionFix = file.Origin.NeedsConstructionFix,
                 Recipe = file.Origin.Recipe,
             },
         };
     }
+
+    /// <summary>Says what computes a translated model. The text follows its name.</summary>
+    public static string DescribeBackend(ModelTask task) =>
+        task.Context.IsForGpu ? "runs as a layer graph on the GPU" : "runs on Starling's native kernels";
 
     private static ModelKind AddToTask(ModelKind kind, GraphFile file)
     {

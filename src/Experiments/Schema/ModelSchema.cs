@@ -58,7 +58,8 @@ internal static class ModelSchema
             v.Reject("model.init", $"Starling cannot initialise the layers of {name}; use stored, which loads them from the model file");
         if (start == ResNetModel.TorchvisionInit && !Is(kind, ResNetModel.Kind) && !Is(kind, ResNetModel.WithBatchNorm))
             v.Reject("model.init", $"torchvision's initialisation is for resnet18 and resnet18-gn, not for {name}; remove this key");
-        if (!kind.IsInPython && !kind.IsBuiltInGraph && v.Get<string>("device")?.Contains(',', StringComparison.Ordinal) == true)
+        var mayUseWorkers = kind.IsInPython || kind.IsBuiltInGraph || kind.IsTranslated;
+        if (!mayUseWorkers && v.Get<string>("device")?.Contains(',', StringComparison.Ordinal) == true)
             v.Reject("device", $"{name} runs on one GPU here; name one, or give several to a server with `serve --device`");
         if (!kind.HasBuffers)
         {

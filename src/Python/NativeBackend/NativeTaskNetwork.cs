@@ -2,7 +2,7 @@ using Starling.Training.Graphs;
 
 namespace Starling.Python.NativeBackend;
 
-/// <summary>A translated task as one thread sees it. A worker reads the samples, and the native kernels compute everything else.</summary>
+/// <summary>A translated task as one thread sees it. A worker reads the samples, and its layer graph computes everything else.</summary>
 /// <param name="name">The name of its class.</param>
 /// <param name="reader">Reads the samples.</param>
 /// <param name="network">The translated module.</param>
@@ -29,6 +29,9 @@ internal sealed class NativeTaskNetwork(string name, TaskSampleReader reader, IN
 
     /// <inheritdoc/>
     public void Expect(IReadOnlyList<SampleReferences> batches) => reader.Expect(batches);
+
+    /// <inheritdoc/>
+    public T RunCall<T>(LocalContext ctx, Func<T> work) => network.RunCall(ctx, work);
 
     /// <inheritdoc/>
     public void Load(Dataset data, ReadOnlySpan<int> rows)

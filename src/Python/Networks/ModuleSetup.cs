@@ -10,6 +10,7 @@ internal static class ModuleSetup
         Dependencies = program.Signature + DescribeGpus(program, model)
             + DescribePrecision(program, model, architecture.Layout.Dim - model.BufferDim),
         Place = model.KeepsVectorsOnGpu ? values => program.Gpus.Place(model, values) : null,
+        GpuBytes = model.KeepsVectorsOnGpu ? program.Gpus.ReadBytes(model.Gpus[0]) : null,
         CheckSaved = (x, data) => new PythonNetwork(program, model, x.Length - model.BufferDim).CheckSaved(x, data),
         GpuIdleShare = model.Gpus.Count > 0 ? model.Load.IdleShare : null,
     };
@@ -52,7 +53,7 @@ internal static class ModuleSetup
     {
         if (model.Gpus.Count == 0)
             return "";
-        var checksums = model.KeepsVectorsOnGpu ? ", with checksums" : "";
+        var checksums = model.KeepsVectorsOnGpu ? ", with checksums 2" : "";
         var vectors = model.KeepsVectorsOnGpu ? ", with vectors" : "";
         return $"; cuda {program.Gpus.Describe(model.Gpus)}{checksums}{vectors}";
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace Starling.Python.Workers;
@@ -17,6 +18,10 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
     private readonly object _gate = new();
     private readonly List<PythonProcess> _all = [], _idle = [];
     private readonly Dictionary<PythonProcess, (long Since, CancellationToken Borrower)> _loans = [];
+    private int _gpuWaiters;
+
+    /// <summary>The most lanes of each model that has run out of memory. This outlasts the worker, which ends then.</summary>
+    public ConcurrentDictionary<string, int> LaneLimits { get; } = [];
 
     /// <inheritdoc cref="IPlugInWorkers.HasFailedGpuAllocation"/>
     public bool HasFailedGpuAllocation
@@ -24,7 +29,7 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
         get
         {
             lock (_gate)
-                return _all.Exists(process => process.GpuVectors is { HasFailedAllocation: true });
+                return _all.Exists(process => process.GpuVectors is { Failures.HasFailedAllocation: true });
         }
     }
 
@@ -37,7 +42,7 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
         var limit = model.Gpus.Count > 0 ? 1 : model.Workers;
         lock (_gate)
         {
-            for (; ; Monitor.Wait(_gate, _recheck))
+            for (; ; Wait(isForGpu: model.Gpus.Count > 0))
             {
                 cancellation.ThrowIfCancellationRequested();
                 var vacant = Array.FindIndex(places, place => CountWorkers(place, cancellation) < limit);
@@ -58,7 +63,7 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
     {
         lock (_gate)
         {
-            for (; ; Monitor.Wait(_gate, _recheck))
+            for (; ; Wait(isForGpu: true))
             {
                 cancellation.ThrowIfCancellationRequested();
                 if (_all.Find(process => process.Gpu == gpu) is not { } process)
@@ -70,16 +75,19 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
     }
 
     /// <summary>Waits for a particular process, and returns false if it has ended. An idle one is taken despite a cancellation.</summary>
-    public bool TryTake(PythonProcess process, CancellationToken cancellation)
+    /// <param name="isPoll">Whether waiting threads go first. Otherwise, a thread that polls would take the process again and again.</param>
+    public bool TryTake(PythonProcess process, bool isPoll, CancellationToken cancellation)
     {
         lock (_gate)
         {
+            if (isPoll && _gpuWaiters > 0)
+                Monitor.Wait(_gate, millisecondsTimeout: 1);
             while (!_idle.Remove(process))
             {
                 cancellation.ThrowIfCancellationRequested();
                 if (!_all.Contains(process))
                     return false;
-                Monitor.Wait(_gate, _recheck);
+                Wait(isForGpu: true);
             }
 
             return true;
@@ -120,6 +128,14 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
 
             return !_all.Exists(condition);
         }
+    }
+
+    private void Wait(bool isForGpu)
+    {
+        var count = isForGpu ? 1 : 0;
+        _gpuWaiters += count;
+        Monitor.Wait(_gate, _recheck);
+        _gpuWaiters -= count;
     }
 
     private int CountWorkers(int? gpu, CancellationToken borrower) =>

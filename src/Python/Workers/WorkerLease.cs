@@ -3,9 +3,6 @@ namespace Starling.Python.Workers;
 /// <summary>The exclusive use of a worker. The worker is killed if it has not been returned 5 seconds after a cancellation.</summary>
 internal sealed class WorkerLease : IDisposable
 {
-    // Most calls return in time, and the worker then keeps its model and the vectors of other experiments.
-    private static readonly TimeSpan _gracePeriod = TimeSpan.FromSeconds(5);
-
     private readonly Lock _lock = new();
     private readonly Action<PythonProcess> _giveBack;
     private readonly CancellationTokenRegistration _registration;
@@ -17,8 +14,11 @@ internal sealed class WorkerLease : IDisposable
         Process = process;
         process.LastBorrower = cancellation;
         _giveBack = giveBack;
-        _registration = cancellation.Register(() => _deadline = new(_ => KillWorker(), null, _gracePeriod, Timeout.InfiniteTimeSpan));
+        _registration = cancellation.Register(() => _deadline = new(_ => KillWorker(), null, GracePeriod, Timeout.InfiniteTimeSpan));
     }
+
+    /// <summary>Most calls return in this time, and the worker then keeps its model and the vectors of other experiments.</summary>
+    public static TimeSpan GracePeriod { get; } = TimeSpan.FromSeconds(5);
 
     public PythonProcess Process { get; }
 

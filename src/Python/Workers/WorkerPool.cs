@@ -164,6 +164,13 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
         }
     }
 
+    private bool TryReportLostVectors(CancellationToken experiment)
+    {
+        var handler = VectorsLost;
+        handler?.Invoke(this, experiment);
+        return handler is not null;
+    }
+
     private void EndIdleWorkers()
     {
         Portable.EndIfIdle();
@@ -212,7 +219,7 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
             var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, Origin, isPortable, Place), preamble), gpu)
             {
                 OnFindings = files is null ? findings => FileFindings.Record(findings, Imported, Opened!) : files.Record,
-                OnVectorsLost = experiment => VectorsLost?.Invoke(this, experiment),
+                OnVectorsLost = TryReportLostVectors,
                 OnOverdue = gpu is null ? null : () => KillingGpuWorker?.Invoke(this, EventArgs.Empty),
             };
             if (files is not null)

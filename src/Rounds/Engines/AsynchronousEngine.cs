@@ -92,8 +92,14 @@ internal sealed class AsynchronousEngine(RunSetup setup, Workers workers, IAsync
 
     void IScheduledWork.Open(int version, int[] clients)
     {
-        if (!Versions.Has(version))
-            Versions.Add(Server!.Open(version + 1, _time.IsInRounds ? clients : [clients[0]]));
+        if (Versions.Has(version))
+            return;
+        var broadcast = Server!.Open(version + 1, _time.IsInRounds ? clients : [clients[0]]);
+
+        // Once a broadcast has its bytes, it leaves the GPU as soon as another one is decoded.
+        if (!MemoryEstimate.CanWait(Setup, Versions.Count + 1))
+            broadcast.Download();
+        Versions.Add(broadcast);
     }
 
     long IScheduledWork.Send(int client, int version)

@@ -15,7 +15,9 @@ internal static class ClientStep
         var before = GradientCounter.Total;
         var log = new MetricLog { Requested = setup.Experiment.ListUploadMetrics() };
         using var logging = log.Collect();
-        var local = setup.Federated.Local(state, broadcast, client, f, cancellation);
+        var local = setup.Architecture.Lanes?.Guard is { } guard
+            ? guard.Run(Local, one => [.. one.Digest, .. one.Message.Digest()], one => Discard(setup, one.Row, state, one.Message))
+            : Local();
         var reply = new RoundReply(client, local.Message.Length, local.BytesDown, local.Digest)
         {
             Samples = setup.Data.Partition.Count(client),
@@ -24,6 +26,8 @@ internal static class ClientStep
             Logged = log.ComputeMeans(),
         };
         return new(reply, reply.Samples, local.Message, local.Row);
+
+        LocalReply Local() => setup.Federated.Local(state, broadcast, client, f, cancellation);
     }
 
     /// <summary>Runs a node's work before mixing.</summary>
@@ -34,13 +38,19 @@ internal static class ClientStep
         var task = wave.TaskOf(node) with { Cancellation = cancellation };
         try
         {
-            return setup.Gossip.Send(state, setup.At(wave.Round).ObjectiveOf(objective, node), task);
+            return setup.Architecture.Lanes?.Guard is { } guard
+                ? guard.Run(Work, Digest, one => Discard(setup, one.Row, state, one.Message))
+                : Work();
         }
         catch (DivergedException e) when (task.IsEvent)
         {
             // An asynchronous node numbers its own steps as rounds. Name the experiment's round instead.
             throw new DivergedException("model", e.Client, wave.Round, null, setup.Runtime.Remedy(wave.Round));
         }
+
+        SendReply Work() => setup.Gossip.Send(state, setup.At(wave.Round).ObjectiveOf(objective, node), task);
+
+        byte[] Digest(SendReply sent) => [.. setup.Runtime.Rows.Digest(sent.Row), .. sent.Message.Digest()];
     }
 
     /// <summary>Mixes the messages that a node has received.</summary>
@@ -49,9 +59,22 @@ internal static class ClientStep
     /// <inheritdoc cref="Train"/>
     public static MixReply Mix(
         RunSetup setup, Wave wave, int node, object state, IReadOnlyList<Inbound<WireBuffer>> inbox, ClientObjective objective,
-        CancellationToken cancellation) =>
-        setup.Gossip.Mix(
-            state, inbox, setup.At(wave.Round).ObjectiveOf(objective, node), wave.TaskOf(node) with { Cancellation = cancellation });
+        CancellationToken cancellation)
+    {
+        var task = wave.TaskOf(node) with { Cancellation = cancellation };
+        return setup.Architecture.Lanes?.Guard is { } guard
+            ? guard.Run(Work, one => setup.Runtime.Rows.Digest(one.Row), one => Discard(setup, one.Row, state, message: null))
+            : Work();
+
+        MixReply Work() => setup.Gossip.Mix(state, inbox, setup.At(wave.Round).ObjectiveOf(objective, node), task);
+    }
+
+    private static void Discard(RunSetup setup, object? next, object? previous, WireBuffer? message)
+    {
+        message?.Recycle();
+        if (next is not null)
+            setup.Runtime.Rows.Recycle(next, by: previous);
+    }
 }
 
 /// <summary>The result of a client's local training.</summary>

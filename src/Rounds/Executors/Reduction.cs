@@ -34,7 +34,7 @@ internal sealed class Reduction
     /// the threads better, but may leave most uploads waiting in memory.
     /// </summary>
     public static bool NeedsAscendingOrder(RunSetup setup, int participants) =>
-        participants * setup.Problem.ModelBytes > MemoryEstimate.MaxWaitingBytes;
+        !MemoryEstimate.CanWait(setup, participants);
 
     /// <inheritdoc cref="SumTree.SumOf"/>
     public object SumOf(int first, int count) => _sums.SumOf(first, count)!;

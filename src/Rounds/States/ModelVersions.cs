@@ -16,6 +16,8 @@ internal sealed class ModelVersions(IBroadcastStore? store) : ICheckpointTable
 
     public bool HasUnchangedRows => _changed.Count < _broadcasts.Count;
 
+    public int Count => _broadcasts.Count;
+
     public Broadcast this[int version] => _broadcasts[version];
 
     public bool Has(int version) => _broadcasts.ContainsKey(version);

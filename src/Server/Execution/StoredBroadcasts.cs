@@ -35,6 +35,7 @@ internal sealed class StoredBroadcasts(ExperimentStore store, string id, int rou
 
     public void Save(Broadcast broadcast)
     {
+        broadcast.Download();
         if (!isDeferred)
             WriteRecord(store, id, broadcast);
         _messages[broadcast.Round] = BroadcastMessage.From(broadcast);

@@ -15,6 +15,8 @@ internal sealed class SynchronousExecutor(LoadedExperiment experiment, Aggregato
             return Completed([], null);
         }
 
+        if (Context.Silo.MustDownload(Setup) && task.Broadcast is { } sent)
+            await Task.Run(sent.Download, cancellation);
         var message = task.Broadcast is { } broadcast ? BroadcastMessage.From(broadcast) : null;
         var participants = Array.ConvertAll(task.Clients, ParticipantOf);
         var (blocks, dropped, dropouts) = await RunClients(task, message, participants, cancellation);

@@ -20,9 +20,17 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
         var priority = Reduction.NeedsAscendingOrder(setup, setup.Clients) ? 0 : setup.Data.Partition.Count(client);
 
         // It may wait for a thread for long.
-        return await trainers.Run(experiment, priority, objective => ReferenceEquals(Request, order)
-            ? SimulatedClient.Work(experiment, order, objective, Silo.Holders, batch: null, experiment.Unloaded)
-            : throw new OperationCanceledException("A newer request has replaced this one."));
+        return await trainers.Run(experiment, priority, objective =>
+        {
+            if (!ReferenceEquals(Request, order))
+                throw new OperationCanceledException("A newer request has replaced this one.");
+            var result = SimulatedClient.Work(experiment, order, objective, Silo.Holders, batch: null, experiment.Unloaded);
+
+            // The uploads of an asynchronous schedule wait outside of any budget.
+            if (Silo.MustDownload(setup) || order.Block == ClientRequest.Scheduled)
+                result.Message?.Buffer.LeaveDevice();
+            return result;
+        });
     }
 
     private async Task<ClientResult> DoRemotely(ClientRequest order, FederatedRuntime runtime)

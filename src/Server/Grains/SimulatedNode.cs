@@ -19,7 +19,11 @@ internal sealed class SimulatedNode(
         _progress.Replace(state, sent.Row);
         var inbound = wave.Inbound(_node);
         if (!order.Who.IsDeferred || sent.Message.Length < HeldMessages.MinBytes || inbound.Count == 0)
+        {
+            // It may go to another silo, and no cache counts it.
+            sent.Message.LeaveDevice();
             return new(order.At, number, _node, new(sent.Message));
+        }
 
         var message = new NeighbourMessage(order.At, number, _node, null) { Holder = holders.Here, HeldLength = sent.Message.Length };
         var readers = wave.Receivers(_node).Count() + inbound.Count(edge => edge.From == _node);

@@ -34,6 +34,12 @@ internal sealed record SiloResources(
     /// <summary>Classifies an exception of work that may have run the code of the served plug-in.</summary>
     public WorkFailure DescribeFailure(Exception e) => WorkFailure.From(e, Experiments.Program);
 
+    /// <summary>
+    /// Whether the vectors of a message must be downloaded from their GPU before a grain gets it. If Orleans did that while it serialised the
+    /// message, a busy GPU would block the connection to another silo.
+    /// </summary>
+    public bool MustDownload(RunSetup setup) => !setup.IsOnHost && Cluster.HasSeveralSilos;
+
     public SiloCapacity DescribeCapacity() =>
         new(Cluster.Here, Experiments.SiloName, Trainers.Threads, MemoryBudget.Limit, Experiments.Code, Experiments.Ids);
 

@@ -6,10 +6,11 @@ namespace Starling.Server.Silos;
 internal sealed record WorkerLimit(string Pool, int Workers)
 {
     /// <summary>Returns the limit of a resolved experiment, or null if it can use any number of threads.</summary>
-    public static WorkerLimit? For(Experiment experiment)
+    public static WorkerLimit? For(RunSetup setup)
     {
+        var experiment = setup.Experiment;
         var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
-        if (!model.IsInPython && experiment.GpuBackend != GpuBackend.Python)
+        if (setup.Architecture.Lanes is not null || (!model.IsInPython && experiment.GpuBackend != GpuBackend.Python))
             return null;
         var pool = $"{experiment.Catalogue.Program?.CodeHash} {experiment.Device}";
         if (ComputeTarget.GpusOf(experiment.Device) is { Length: > 0 } gpus)

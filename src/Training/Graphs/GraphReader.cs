@@ -26,7 +26,7 @@ internal static class GraphReader
             var root = new Attributes(document.RootElement);
             format = root.ReadInteger("format", min: 1);
             if (format <= FormatWithLoss)
-                return ReadGraph(root, format, constants);
+                return ReadGraph(root, format, constants) with { Source = new(json, constants) };
         }
         catch (Exception error) when (error is InputException or JsonException or InvalidOperationException or ArgumentException)
         {

@@ -31,6 +31,9 @@ internal sealed record LayerGraph(
     /// <summary>The module's own loss, or null if it uses <c>model.loss</c>.</summary>
     public GraphLoss? Loss { get; init; }
 
+    /// <summary>What it was read from, or null for a built-in network.</summary>
+    public GraphSource? Source { get; init; }
+
     /// <summary>Whether the results of an evaluation depend on which samples are evaluated together.</summary>
     public bool NeedsWholeEvaluation => Evaluation.MixesSamples || Loss is { MixesSamples: true };
 
@@ -62,3 +65,8 @@ internal sealed record LayerGraph(
         _ => Frozen,
     };
 }
+
+/// <summary>A layer graph as <see cref="GraphReader"/> has accepted it.</summary>
+/// <param name="Json">The graph.</param>
+/// <param name="Constants">The elements of each constant that it lists.</param>
+internal sealed record GraphSource(string Json, IReadOnlyDictionary<string, float[]> Constants);

@@ -2,7 +2,7 @@ namespace Starling.Experiments.Setup.Device;
 
 /// <summary>
 /// Chooses how a model that is not written in Python reaches a GPU. The engine's libtorch comes first. Without its CUDA build, Python
-/// workers compute the layer graph of a built-in model.
+/// workers compute the layer graph of a built-in model. They always compute that of a translated module, as when it was translated.
 /// </summary>
 internal static class GpuRoutes
 {
@@ -15,6 +15,8 @@ internal static class GpuRoutes
             return ComputeTarget.Of(device);
         if (experiment.GpuBackend == GpuBackend.Python)
             return OpenWorkers(experiment, "the run started on PyTorch in Python, and must continue there.");
+        if (experiment.GpuBackend is null && KindOf(experiment).IsTranslated)
+            return OpenWorkers(experiment, context: null);
         if (ComputeTarget.FindGpuFault(device) is not { } fault)
             return ComputeTarget.Of(device);
 
@@ -33,7 +35,7 @@ internal static class GpuRoutes
             return target;
         var usesWorkers = experiment.GpuBackend is { } recorded
             ? recorded == GpuBackend.Python
-            : !target.UsesTensors && experiment.Device != "cpu" && FindObstacle(experiment) is null;
+            : (!target.UsesTensors || KindOf(experiment).IsTranslated) && experiment.Device != "cpu" && FindObstacle(experiment) is null;
         return usesWorkers ? ComputeTarget.OfWorkers(devices) : target;
     }
 
@@ -41,7 +43,9 @@ internal static class GpuRoutes
     public static string? FindObstacle(Experiment experiment)
     {
         const string Subject = "without a CUDA build of libtorch, Starling uses your PyTorch, which cannot compute";
-        if (!experiment.Catalogue.Models.Named(experiment.Model.Kind).IsBuiltInGraph)
+        if (KindOf(experiment).IsTranslated)
+            return null;
+        if (!KindOf(experiment).IsBuiltInGraph)
         {
             var graphs = experiment.Catalogue.Models.Where(kind => kind.IsBuiltInGraph).Select(kind => kind.Name);
             return $"{Subject} {experiment.Model.Kind}, but only {string.Join(", ", graphs)} and Python models";
@@ -58,7 +62,7 @@ internal static class GpuRoutes
 
     /// <summary>Returns what creates the experiment's model in Python workers, or null if the target has none.</summary>
     public static GraphModelFactory? FindFactory(Experiment experiment, ComputeTarget target) =>
-        target.UsesWorkers && experiment.Catalogue.Models.Named(experiment.Model.Kind).IsBuiltInGraph && HasWorkers(experiment)
+        target.UsesWorkers && KindOf(experiment) is { IsBuiltInGraph: true } or { IsTranslated: true } && HasWorkers(experiment)
             ? OpenProgram(experiment.Catalogue, PlugInUse.FindProgram(experiment)).CreateGraphModel
             : null;
 
@@ -118,6 +122,8 @@ internal static class GpuRoutes
             faults.Add($"device: {context}");
         return new(faults);
     }
+
+    private static ModelKind KindOf(Experiment experiment) => experiment.Catalogue.Models.Named(experiment.Model.Kind);
 
     private static bool HasWorkers(Experiment experiment) =>
         experiment.Catalogue.GraphWorkers is not null || PlugInUse.FindProgram(experiment)?.Workers is not null;

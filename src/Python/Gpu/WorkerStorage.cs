@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace Starling.Python.Workers;
+namespace Starling.Python.Gpu;
 
 /// <summary>Numbers in a tensor on a Python worker's GPU. Only operations that return something wait for the worker.</summary>
-internal sealed class WorkerStorage : VectorStorage
+internal sealed class WorkerStorage : VectorStorage, IQueuedVector
 {
     private readonly Allocation _tensor;
     private readonly int _offset;
@@ -30,10 +30,18 @@ internal sealed class WorkerStorage : VectorStorage
     /// <summary>The token of the experiment that it belongs to.</summary>
     public CancellationToken Cancellation => _tensor.Owner.Cancellation;
 
-    /// <summary>How the worker finds the numbers: the ID of the tensor, the offset and the length.</summary>
     public long[] Name => [_tensor.Id, _offset, Length];
 
+    public TensorUses Uses => _tensor.Uses;
+
+    /// <summary>The origin of an operation that this thread queues for it.</summary>
+    public GpuOrigin Origin => new(Vectors.CurrentLane, Cancellation);
+
     internal override object Device => Vectors;
+
+    public override bool IsView => _isView;
+
+    internal override VectorStorage TryView() => Slice(0, Length);
 
     public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length, _tensor.Owner);
 
@@ -47,9 +55,9 @@ internal sealed class WorkerStorage : VectorStorage
         ? new WorkerStorage(_tensor, _offset + offset, length)
         : throw new ArgumentOutOfRangeException(nameof(length));
 
-    public override void CopyFromHost(ReadOnlySpan<float> values) => Vectors.Upload(this, values);
+    public override void CopyFromHost(ReadOnlySpan<float> values) => Vectors.Transfers.Upload(this, values);
 
-    public override void CopyToHost(Span<float> values) => Vectors.Download(this, values[..Length]);
+    public override void CopyToHost(Span<float> values) => Vectors.Transfers.Download(this, values[..Length]);
 
     public override void Copy(VectorStorage x) => Vectors.Queue("copy", this, x);
 
@@ -88,7 +96,7 @@ internal sealed class WorkerStorage : VectorStorage
         // The worker stores only float32 tensors, so each float64 result takes two elements.
         var results = Allocate(2 * parts.Length);
         for (var i = 0; i < parts.Length; i++)
-            Vectors.Queue("store_squared_norm", results.Slice(2 * i, 2), parts[i]);
+            Vectors.Queue("store_squared_norm", (WorkerStorage)results.Slice(2 * i, 2), parts[i]);
         var norms = new double[parts.Length];
         results.CopyToHost(MemoryMarshal.Cast<double, float>(norms.AsSpan()));
         results.Recycle();
@@ -97,21 +105,34 @@ internal sealed class WorkerStorage : VectorStorage
 
     public override double Norm1() => Vectors.Compute("norm1", this);
 
-    public override bool AllFinite() => Vectors.Compute("all_finite", this) != 0;
+    public override bool AllFinite() => Length == 0 || double.IsFinite(Vectors.Compute("largest_magnitude", this));
 
     internal override long? ComputeChecksum() => _tensor.Owner.HashesOnGpu ? Vectors.ComputeBits("checksum", this) : null;
 
-    private sealed class Allocation(WorkerVectors vectors, int length, VectorOwner owner) : IDisposable
+    private sealed class Allocation : IDisposable
     {
+        private readonly int _length;
+        private readonly GpuOrigin _origin;
         private int _isFreed;
+
+        public Allocation(WorkerVectors vectors, int length, VectorOwner owner)
+        {
+            _length = length;
+            _origin = new(vectors.CurrentLane, owner.Cancellation);
+            Vectors = vectors;
+            Owner = owner;
+            Id = vectors.Allocate(length, _origin, Uses);
+        }
 
         ~Allocation() => Free();
 
-        public WorkerVectors Vectors => vectors;
+        public WorkerVectors Vectors { get; }
 
-        public VectorOwner Owner => owner;
+        public VectorOwner Owner { get; }
 
-        public long Id { get; } = vectors.Allocate(length);
+        public TensorUses Uses { get; } = new();
+
+        public long Id { get; }
 
         public void Dispose()
         {
@@ -122,7 +143,7 @@ internal sealed class WorkerStorage : VectorStorage
         private void Free()
         {
             if (Interlocked.Exchange(ref _isFreed, 1) == 0)
-                vectors.Free(Id, length);
+                Vectors.Free(Id, _length, _origin, Uses);
         }
     }
 }
