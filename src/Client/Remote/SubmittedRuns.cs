@@ -25,6 +25,12 @@ internal sealed class SubmittedRuns(ReuseCheck check)
     }
 
     // The server that trained a stored run may have lacked a correction. With external clients, this machine cannot tell which apply.
-    private bool HasAllCorrections(StoredRun run) =>
-        check.Setup.HasExternalClients || run.ListChangedKeys(check.Setup).All(change => change.Key != Configuration.Corrections);
+    // A run may list further ones, because some apply only on a GPU.
+    private bool HasAllCorrections(StoredRun run)
+    {
+        if (check.Setup.HasExternalClients || check.Setup.Experiment.Corrections is not { } needed)
+            return true;
+        var listed = Configuration.ReadKeys(run.Text).GetValueOrDefault(Configuration.Corrections) ?? "";
+        return !needed.Except(listed.Trim('[', ']').Split(", ")).Any();
+    }
 }

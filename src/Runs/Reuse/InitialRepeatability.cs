@@ -10,23 +10,23 @@ internal static class InitialRepeatability
     private static readonly ConditionalWeakTable<object, ConcurrentDictionary<string, Lazy<bool>>> _answers = [];
 
     /// <summary>Whether an experiment gets the same initial parameters each time that it is loaded.</summary>
-    public static bool IsRepeatable(RunSetup setup)
+    public static bool IsRepeatable(RunSetup setup, Func<Experiment, RunSetup> load)
     {
         if (setup.File.Program is not { } program)
             return true;
         var model = Configuration.GroupOf(Configuration.ReadKeys(setup.File.Text).Where(key => Configuration.IsIn(key.Key, "model")));
         var answers = _answers.GetOrCreateValue((object?)program.Workers ?? program);
-        return answers.GetOrAdd(model, _ => new(() => CreateAgain(setup, program))).Value;
+        return answers.GetOrAdd(model, _ => new(() => CreateAgain(setup, program, load))).Value;
     }
 
-    private static bool CreateAgain(RunSetup setup, ProgramSource program)
+    private static bool CreateAgain(RunSetup setup, ProgramSource program, Func<Experiment, RunSetup> load)
     {
         using var workers = program.Workers?.CreateSeparate();
         try
         {
             var requested = setup.Requested!;
             var catalogue = workers?.OpenCatalogue(CancellationToken.None) ?? requested.Catalogue;
-            var again = ExperimentSetup.Load(requested with { Catalogue = catalogue, Recent = null });
+            var again = load(requested with { Catalogue = catalogue, Recent = null });
             return RunInputs.HashParameters(again.Start) == RunInputs.HashParameters(setup.Start);
         }
         catch (StarlingException)

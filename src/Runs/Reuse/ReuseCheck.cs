@@ -7,6 +7,9 @@ internal sealed class ReuseCheck(RunSetup setup)
 
     public RunSetup Setup => setup;
 
+    /// <summary>Loads the experiment again in the way in which <see cref="Setup"/> was loaded.</summary>
+    public Func<Experiment, RunSetup> Load { get; init; } = experiment => ExperimentSetup.Load(experiment);
+
     /// <summary>A note if a run was accepted although its initial parameters differ, and otherwise null.</summary>
     public string? Note { get; private set; }
 
@@ -24,7 +27,7 @@ internal sealed class ReuseCheck(RunSetup setup)
             return changes.Count == 0;
 
         // If the hash says nothing, only the code can show an edit of the initialisation.
-        if (inputs.ListPlugInChanges(Current).Count > 0 || InitialRepeatability.IsRepeatable(setup))
+        if (inputs.ListPlugInChanges(Current).Count > 0 || InitialRepeatability.IsRepeatable(setup, Load))
             return false;
         Note = $"The initial parameters of {setup.Experiment.Model.Kind} differ each time that it is created. Its stored runs are kept, "
             + "but they are not repeatable, and a change of its weights may go unnoticed. Draw only from the global random generators.";

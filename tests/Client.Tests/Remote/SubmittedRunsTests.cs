@@ -38,6 +38,15 @@ public sealed class SubmittedRunsTests(ServedFolder served) : IClassFixture<Serv
     }
 
     [Fact]
+    public async Task ARunWithACorrectionOfTheServersGpu_IsKept()
+    {
+        var run = await FetchAsync("cudnn");
+        Edit(run, text => text.Replace("[downlink-feedback]", "[downlink-feedback, cudnn-convolutions]"));
+
+        Assert.Contains("1 kept", (await RunStudyAsync("cudnn")).Output);
+    }
+
+    [Fact]
     public async Task KeptRunsWithSites_GetAWarningWithTheirDate()
     {
         var fetched = await FetchAsync("sites");

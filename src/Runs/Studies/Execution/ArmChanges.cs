@@ -8,7 +8,7 @@ internal static class ArmChanges
     private const int MaxShownKeys = 3;
 
     /// <summary>Says how an arm with another hash differs from the stored one. Returns null if the study can continue with it.</summary>
-    public static string? DescribeConflict(PlannedArm arm, StudyArm before, string folder)
+    public static string? DescribeConflict(PlannedArm arm, StudyArm before, string folder, Func<Experiment, RunSetup> load)
     {
         var listed = before.Runs.Select(run => StoredRun.Read(new(Path.Combine(folder, run.Folder))));
         var reported = listed.OfType<StoredRun>().FirstOrDefault();
@@ -27,7 +27,7 @@ internal static class ArmChanges
             return $"the tuning candidate {removed}, which cannot be removed (list the earlier values too)";
         if (runs.Count == 0)
             return "different settings or tuning values";
-        var changes = ListChanges(arm, runs);
+        var changes = ListChanges(arm, runs, load);
         if (changes.Length == 0)
             return "different tuning values (list the earlier values too)";
         if (Array.TrueForAll(changes, change => IsSamePath(change.Before, change.Now)))
@@ -70,13 +70,20 @@ internal static class ArmChanges
         arm with { Candidates = [.. arm.Candidates.Select(one => one with { Experiment = one.Experiment with { Rounds = rounds } })] };
 
     // The stored files have resolved values, so the arm must be loaded too.
-    private static (string Key, string Before, string Now)[] ListChanges(PlannedArm arm, IReadOnlyList<StoredRun> runs)
+    private static (string Key, string Before, string Now)[] ListChanges(
+        PlannedArm arm, IReadOnlyList<StoredRun> runs, Func<Experiment, RunSetup> load)
     {
-        var setup = ExperimentSetup.Load(arm.Experiment with { Seed = runs[0].Manifest.Seed });
+        var setup = load(arm.Experiment with { Seed = runs[0].Manifest.Seed });
         string[] ignored = ["name", "data.sha256", "model.base_sha256", "corrections", .. arm.Candidates[0].Values.Keys];
-        return runs.Select(run => run.ListChangedKeys(setup).Where(change => !IsIgnored(change.Key)).ToArray())
+        var found = runs.Select(run => run.ListChangedKeys(setup).Where(change => !IsIgnored(change.Key)).ToArray())
             .MinBy(changes => changes.Length)!;
 
+        // A server chooses among its GPUs, so another index is no change if the arm names none and something else explains its hash.
+        var takesAnyGpu = arm.Experiment.Device == "cuda";
+        return takesAnyGpu && found.Length > 1 ? Array.FindAll(found, change => !IsOtherGpu(change.Key, change.Before)) : found;
+
         bool IsIgnored(string changed) => ignored.Any(key => Configuration.IsIn(changed, key));
+
+        static bool IsOtherGpu(string key, string before) => key == "device" && before.Contains("cuda", StringComparison.Ordinal);
     }
 }

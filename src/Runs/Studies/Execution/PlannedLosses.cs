@@ -7,16 +7,17 @@ internal static class PlannedLosses
 {
     /// <summary>Returns an error for each arm that could get no verdict for that reason.</summary>
     /// <param name="selected">The value of <c>--measure</c>, or null for the default.</param>
-    public static IEnumerable<string> ListFaults(IReadOnlyList<PlannedArm> arms, Measure? selected)
+    /// <param name="load">Loads an experiment of the study.</param>
+    public static IEnumerable<string> ListFaults(IReadOnlyList<PlannedArm> arms, Measure? selected, Func<Experiment, RunSetup> load)
     {
         // External clients have not said how many samples they have.
         PlannedArm[] known = [.. arms.Where(arm => arm.Experiment.Data.ExternalClients == 0)];
         var hasOneArm = arms.All(arm => arm.Name == arms[0].Name);
-        var measure = new Lazy<Measure?>(() => selected?.Metric ?? FindDefault(known[0].Experiment));
+        var measure = new Lazy<Measure?>(() => selected?.Metric ?? FindDefault(known[0].Experiment, load));
         return
             from arm in known
             let baseline = known.First(other => hasOneArm || other.Setting == arm.Setting)
-            let fault = FindFault(arm, baseline, measure)
+            let fault = FindFault(arm, baseline, measure, load)
             where fault is not null
             select $"{Name(arm)} cannot be compared with {Name(baseline)} by {measure.Value!.Column}: {fault}, or use another --measure.";
 
@@ -24,7 +25,7 @@ internal static class PlannedLosses
     }
 
     // Loading an experiment reads its data, so the keys are compared first.
-    private static string? FindFault(PlannedArm arm, PlannedArm baseline, Lazy<Measure?> lazyMeasure)
+    private static string? FindFault(PlannedArm arm, PlannedArm baseline, Lazy<Measure?> lazyMeasure, Func<Experiment, RunSetup> load)
     {
         var (own, other) = (Search.KeysOf(arm.Experiment), Search.KeysOf(baseline.Experiment));
         var (objective, baselineObjective) = (TrainedObjective.Find(arm.Experiment), TrainedObjective.Find(baseline.Experiment));
@@ -34,7 +35,7 @@ internal static class PlannedLosses
         if (lazyMeasure.Value is not { IsLoss: true } measure)
             return null;
         var weighted = objective == GlobalObjectives.Samples ? arm : baseline;
-        var setup = ExperimentSetup.Load(weighted.Experiment);
+        var setup = load(weighted.Experiment);
         double?[] sizes = [.. Enumerable.Range(0, setup.ClientsWithData).Select(client => (double?)setup.Samples(client))];
         var areUnequal = TrainedObjective.AreUnequal(sizes);
         if (hasOtherObjective && areUnequal && measure.IsOnTrainingData)
@@ -45,9 +46,9 @@ internal static class PlannedLosses
         return unit is null || isTuned ? null : Comparability.DescribeOtherUnit(unit);
     }
 
-    private static Measure? FindDefault(Experiment experiment)
+    private static Measure? FindDefault(Experiment experiment, Func<Experiment, RunSetup> load)
     {
-        string[] columns = [.. Measure.ColumnsOf(ExperimentSetup.Load(experiment))];
+        string[] columns = [.. Measure.ColumnsOf(load(experiment))];
         return Measure.All.FirstOrDefault(measure => columns.Contains(measure.Column) && measure.Judges(experiment.Data.Source));
     }
 }
