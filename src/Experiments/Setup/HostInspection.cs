@@ -11,9 +11,11 @@ internal static class HostInspection
         if (ComputeTarget.GpusOf(requested.Device).Length == 0)
             return onHost;
 
-        // The CPU would accept this key, and the submission would then contain a translation.
+        // The CPU would accept this key, and the submission would then contain a translation. On a server, a task with it may still
+        // train on a GPU.
         var name = requested.Model.Kind;
-        if (requested.Catalogue.Models.Named(name).IsInPython && BackendSetup.FindModuleBackend(requested) == ModuleKeys.Native)
+        var asksForNative = BackendSetup.FindModuleBackend(requested) == ModuleKeys.Native;
+        if (asksForNative && requested.Catalogue.Models.Named(name).IsInPython && !requested.Origin.IsSubmitted)
         {
             throw new InputException(
                 $"model.cpu_backend: {name} cannot run natively, because it is on a GPU; remove this key to train it in Python.");

@@ -119,19 +119,17 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
 
         // While another plug-in has the GPU, the experiment is validated on the CPU. It then waits in the queue.
         var isGpuBusy = hasGpuWorkers && !silo.Experiments.PlugIns.TryClaimGpus(files.Lease!);
-        var validated = isGpuBusy ? experiment with { Device = "cpu" } : experiment;
-        var setup = MemoryBudget.RetryIfExhausted(() => ExperimentSetup.Load(validated, target));
+        var setup = MemoryBudget.RetryIfExhausted(() => isGpuBusy
+            ? ExperimentSetup.Inspect(experiment with { Device = device.Device })
+            : ExperimentSetup.Load(experiment, target));
         if (!isGpuBusy)
             MemoryCheck.CheckMinimum(setup);
         RoundOutputs.CheckSize(setup);
         BestColumn.Check(setup);
-        var resolved = setup.File.Text;
-        if (isGpuBusy)
-            resolved = resolved.Replace("\ndevice: cpu\n", $"\ndevice: \"{device.Device}\"\n", StringComparison.Ordinal);
         List<string> notes = [.. setup.Notes.Select(files.HideFolder)];
         if (files.PlugIn is null && setup.File.Program is { } program)
             notes.Add($"The submission names no plug-in, so it uses the server's plug-in {OtherProgramException.Describe(program)}.");
-        return new(setup, resolved, notes, hasGpuWorkers, isGpuBusy ? null : setup.Kernels.ToString());
+        return new(setup, setup.File.Text, notes, hasGpuWorkers, isGpuBusy ? null : setup.Kernels.ToString());
     }
 
     // A text that an earlier release wrote lacks the values that were its defaults, even if the user has set them.
