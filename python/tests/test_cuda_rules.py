@@ -146,4 +146,4 @@ def test_a_card_that_runs_no_kernel_gets_the_remedy(monkeypatch, error, remedy):
     monkeypatch.setattr(torch.cuda, "is_available", lambda: True)
     monkeypatch.setattr(torch.cuda, "get_device_capability", lambda index: (7, 0))
     monkeypatch.setattr(torch.cuda, "get_arch_list", lambda: ["sm_75", "sm_80"])
-    assert remedy in gpu.Gpu(None).open_gpu()[1]
+    assert remedy in gpu.Gpu(None).open_gpu()["fault"]

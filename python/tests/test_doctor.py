@@ -72,13 +72,14 @@ def test_the_second_device_passes(tmp_path):
     code, checks = run_doctor(tmp_path, "--device", "cuda:1", python=create_python(tmp_path))
     assert code == 0, checks
     assert list_passed(checks) >= {"vectors", *TRAINING, "Python task", "Python algorithm", "repeat", "resume", "server", "speed"}
+    assert list_passed(checks) >= {"replays", "lanes"} and checks["lanes"]["detail"] == "8 lanes give the bits of one"
     assert "Second device" in checks["cuda:1"]["detail"]
     assert "attention and dropout give the same hash" in checks["Python task"]["detail"]
     assert "times a bare PyTorch loop" in checks["speed"]["detail"]
     table = checks["speed"]["table"]
     assert [(row["model"], row["unit"]) for row in table["rows"]] == [
         ("LeNet-5", "steps/s"), ("ResNet-18", "steps/s"), ("ResNet-18", "evaluated samples/s")]
-    assert all(row[column] > 0 for row in table["rows"] for column in ("gpu", "three_runs", "bare_loop", "cpu")), table
+    assert all(row[column] > 0 for row in table["rows"] for column in ("gpu", "one_lane", "bare_loop", "cpu")), table
     assert "Second device" in table["device"] and torch.__version__ in table["device"] and "warm-up" in table["method"]
     assert table["conclusions"][0].startswith("LeNet-5 trains faster on the CPU")
 

@@ -60,6 +60,7 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
         foreach (var training in TrainingCase.Algorithms.Append(TrainingCase.BatchNorm))
             report.Run(training.Name, AvoidGpu, () => Compare(training, device, keys));
         CheckRepeats(device, "Runs on this GPU cannot be reproduced bit for bit. Report this output.");
+        CheckLanes(setup.Architecture, device);
 
         // A GPU in exclusive mode admits only one process.
         workspace.Catalogue.GraphWorkers?.TryReleaseGpus();
@@ -93,6 +94,20 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
         report.Run("repeat", remedy, checks.CheckRepeat);
         report.Run("resume", remedy, checks.CheckResume);
         report.Run("server", "Check that processes may listen on 127.0.0.1, and report this output.", checks.CheckServer);
+    }
+
+    private void CheckLanes(Training.Models.Architecture model, string device)
+    {
+        const string Remedy = "Runs that notice this train one client at a time, without replays. Report this output.";
+        if (model.Lanes is null)
+        {
+            report.Run("lanes", Remedy, () => Finding.Unavailable(model.LaneObstacle ?? "this build trains on libtorch"));
+            return;
+        }
+
+        var checks = new LaneChecks(workspace, device);
+        report.Run("replays", Remedy, checks.CheckReplays);
+        report.Run("lanes", Remedy, checks.CheckLanes);
     }
 
     private Finding Compare(TrainingCase training, string device, string keys, ComputeTarget? target = null)

@@ -15,8 +15,6 @@ internal sealed class SpeedCheck(Workspace workspace, int gpu)
     // A slow device would take minutes for the full sizes.
     private static readonly SpeedRun _reduced = new("resnet18", Clients: 1, Steps: 2, BatchSize: 2, Samples: 2);
 
-    private string _threeRunsFault = "";
-
     /// <param name="hasPyTorch">Whether PyTorch can use the GPU. If not, there is no bare loop.</param>
     public Finding Run(bool hasPyTorch)
     {
@@ -27,51 +25,41 @@ internal sealed class SpeedCheck(Workspace workspace, int gpu)
         cpuResNet = cpuResNet with { Samples = cpuResNet.Clients * cpuResNet.BatchSize };
         workspace.WriteImages(SpeedRun.Images, Math.Max(resNet.Samples, Workspace.ImageCount));
 
-        var leNetOnGpu = leNet.Measure(workspace, leNet.Load(workspace, $"cuda:{gpu}"));
-        var setup = resNet.Load(workspace, $"cuda:{gpu}");
-        var resNetOnGpu = resNet.Measure(workspace, setup);
-        var detail = DescribeStep(setup, resNet.BatchSize, resNetOnGpu, bare?.ResNet);
-        var shared = MeasureThreeRuns(setup, leNet, resNet);
-        var leNetOnCpu = leNet.Measure(workspace, leNet.Load(workspace, "cpu"));
-        var resNetOnCpu = cpuResNet.Measure(workspace, cpuResNet.Load(workspace, "cpu"));
+        var leNetOnGpu = MeasureOnGpu(leNet);
+        var resNetOnGpu = MeasureOnGpu(resNet);
+        var setup = resNetOnGpu.Setup;
+        var detail = DescribeStep(setup, resNet.BatchSize, resNetOnGpu.Rates, bare?.ResNet);
+        var leNetOnCpu = leNet.ComputeRates(workspace.Train(leNet.Load(workspace, "cpu")));
+        var resNetOnCpu = cpuResNet.ComputeRates(workspace.Train(cpuResNet.Load(workspace, "cpu")));
         SpeedRow[] rows =
         [
-            new("LeNet-5", "steps/s", leNetOnGpu.Steps, shared?[0].Steps, bare?.LeNet.Steps, leNetOnCpu.Steps),
-            new("ResNet-18", "steps/s", resNetOnGpu.Steps, shared?[1].Steps, bare?.ResNet.Steps, resNetOnCpu.Steps),
-            new("ResNet-18", "evaluated samples/s", resNetOnGpu.Samples, shared?[1].Samples, bare?.ResNet.Samples, resNetOnCpu.Samples),
+            new("LeNet-5", "steps/s", leNetOnGpu.Rates.Steps, leNetOnGpu.OneLane?.Steps, bare?.LeNet.Steps, leNetOnCpu.Steps),
+            new("ResNet-18", "steps/s", resNetOnGpu.Rates.Steps, resNetOnGpu.OneLane?.Steps, bare?.ResNet.Steps, resNetOnCpu.Steps),
+            new(
+                "ResNet-18", "evaluated samples/s", resNetOnGpu.Rates.Samples, resNetOnGpu.OneLane?.Samples, bare?.ResNet.Samples,
+                resNetOnCpu.Samples),
         ];
         var device = $"{setup.Kernels.Torch}; Starling {BuildIdentity.FullVersion}; {Environment.ProcessorCount} cores";
         var table = new SpeedTable(device, DescribeMethod(resNet, cpuResNet), rows, [rows[0].Conclude(), rows[1].Conclude()]);
         return Finding.Ok(detail) with { Table = table };
     }
 
-    // The first of the three is the worker that has trained alone.
-    private Rates[]? MeasureThreeRuns(RunSetup alone, params SpeedRun[] runs)
-    {
-        if (alone.Start.Storage is not WorkerStorage)
-        {
-            _threeRunsFault = " Three runs need Python workers, but this build trains on libtorch.";
-            return null;
-        }
-
-        using var others = new GpuPlaces([gpu, gpu], workspace.Catalogue);
-        try
-        {
-            return Array.ConvertAll(runs, run => run.Measure(
-                workspace, [run.Load(workspace, $"cuda:{gpu}"), .. others.Catalogues.Select(own => run.Load(workspace, "cuda:0", own))]));
-        }
-        catch (StarlingException e)
-        {
-            // The GPU may be too small, or admit only one process.
-            _threeRunsFault = $" Three runs failed: {e.Message.Split('\n')[0]}";
-            return null;
-        }
-    }
-
-    private string DescribeMethod(SpeedRun run, SpeedRun cpuResNet) =>
+    private static string DescribeMethod(SpeedRun run, SpeedRun cpuResNet) =>
         $"One round of FedAvg after a warm-up round, with default precision, on random 32 x 32 colour images: {run}, and an evaluation "
-        + $"of {run.Samples + Workspace.TestImageCount}. Three runs share the GPU, and their rates are added. The bare loop is plain "
-        + $"PyTorch with pinned uploads. The CPU uses all cores, and takes {cpuResNet} with ResNet-18.{_threeRunsFault}";
+        + $"of {run.Samples + Workspace.TestImageCount}. The GPU has as many lanes as fit, up to {IGpuLanes.Default}. The bare loop is plain "
+        + $"PyTorch with pinned uploads. The CPU uses all cores, and takes {cpuResNet} with ResNet-18.";
+
+    private (RunSetup Setup, Rates Rates, Rates? OneLane) MeasureOnGpu(SpeedRun run)
+    {
+        var setup = run.Load(workspace, $"cuda:{gpu}");
+        var trained = workspace.Train(setup);
+        if (setup.Architecture.Lanes is null)
+            return (setup, run.ComputeRates(trained), null);
+        var inOneLane = workspace.Train(run.Load(workspace, $"cuda:{gpu}", parallelism: "1"));
+        return trained.ComputeHash() == inOneLane.ComputeHash()
+            ? (setup, run.ComputeRates(trained), run.ComputeRates(inOneLane))
+            : throw new StarlingException($"{run.Model} gives other bits in several lanes than in one; set parallelism: 1");
+    }
 
     private string DescribeStep(RunSetup setup, int batchSize, Rates rates, Rates? bare)
     {

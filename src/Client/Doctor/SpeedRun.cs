@@ -11,10 +11,11 @@ internal sealed record SpeedRun(string Model, int Clients, int Steps, int BatchS
 {
     public const string Images = "speed.npz";
 
-    public RunSetup Load(Workspace workspace, string device, Catalogue? catalogue = null)
+    public RunSetup Load(Workspace workspace, string device, string parallelism = "auto")
     {
         var text = $$"""
             rounds: 2
+            parallelism: {{parallelism}}
             data:
               source: npz
               path: {{Images}}
@@ -28,33 +29,11 @@ internal sealed record SpeedRun(string Model, int Clients, int Steps, int BatchS
             algorithm: { name: fedavg }
             evaluation: { every: 1 }
             """;
-        return Workspace.Load(workspace.Parse(text, device, catalogue));
+        return Workspace.Load(workspace.Parse(text, device));
     }
 
-    /// <summary>Trains loaded runs at the same time, and returns the rates of all together.</summary>
-    public Rates Measure(Workspace workspace, params RunSetup[] setups)
-    {
-        using var warm = new Barrier(setups.Length);
-        var runs = Array.ConvertAll(setups, setup => Task.Factory.StartNew(
-            () => Train(workspace, setup, warm), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
-        var rounds = Task.WhenAll(runs).GetAwaiter().GetResult();
-        var steps = setups.Length * Clients * Steps;
-        var samples = setups.Length * (Samples + Workspace.TestImageCount);
-        return new(steps / rounds.Max(round => round.WallSeconds), samples / rounds.Max(round => round.EvaluationSeconds));
-    }
+    public Rates ComputeRates(TrainedModel trained) =>
+        new(Clients * Steps / trained.Last.WallSeconds, (Samples + Workspace.TestImageCount) / trained.Last.EvaluationSeconds);
 
     public override string ToString() => $"{Clients} x {Steps} steps of {BatchSize} images";
-
-    private static RoundRecord Train(Workspace workspace, RunSetup setup, Barrier warm)
-    {
-        try
-        {
-            return workspace.Train(setup, afterFirstRound: () => warm.SignalAndWait(workspace.Cancellation)).Last;
-        }
-        finally
-        {
-            // Otherwise the others would wait for a run that has failed.
-            warm.RemoveParticipant();
-        }
-    }
 }

@@ -3,25 +3,25 @@ namespace Starling.Client.Doctor;
 /// <summary>The rates of one kind of work. A rate is null if it was not measured.</summary>
 /// <param name="Model">The model's type.</param>
 /// <param name="Unit">steps/s or evaluated samples/s.</param>
-/// <param name="ThreeRuns">The sum of three simultaneous runs on the GPU.</param>
+/// <param name="OneLane">The GPU with one client at a time.</param>
 /// <param name="BareLoop">A PyTorch loop without Starling, with pinned uploads.</param>
 /// <param name="Cpu">The native kernels on all cores.</param>
-internal sealed record SpeedRow(string Model, string Unit, double Gpu, double? ThreeRuns, double? BareLoop, double Cpu)
+internal sealed record SpeedRow(string Model, string Unit, double Gpu, double? OneLane, double? BareLoop, double Cpu)
 {
     // Rates of single rounds differ by about this factor.
     private const double Noise = 1.1;
 
-    /// <summary>Names the faster device, and says whether several runs on the GPU gain.</summary>
+    /// <summary>Names the faster device, and says whether lanes gain.</summary>
     public string Conclude()
     {
         var faster = Gpu > Cpu ? "GPU" : "CPU";
         var ratio = Math.Max(Gpu / Cpu, Cpu / Gpu);
         var devices = $"{Model} trains faster on the {faster}, by a factor of {ratio:0.0}";
-        return (ThreeRuns / Gpu) switch
+        return (Gpu / OneLane) switch
         {
             null => $"{devices}.",
-            < Noise => $"{devices}, and three runs on the GPU gain nothing.",
-            var gain => $"{devices}, and three runs on the GPU (--gpus) take {gain:0.0} times as many steps as one.",
+            < Noise => $"{devices}, and several lanes gain nothing.",
+            var gain => $"{devices}, and all lanes take {gain:0.0} times as many steps as one.",
         };
     }
 }
@@ -35,8 +35,8 @@ internal sealed record SpeedTable(string Device, string Method, IReadOnlyList<Sp
     public void Write(Terminal terminal)
     {
         var rows = Rows.Select(row => (string[])
-            [$"{row.Model}, {row.Unit}", Format(row.Gpu), Format(row.ThreeRuns), Format(row.BareLoop), Format(row.Cpu)]);
-        Tables.Write(terminal, ["", "GPU", "three runs", "bare loop", "CPU"], rows);
+            [$"{row.Model}, {row.Unit}", Format(row.Gpu), Format(row.OneLane), Format(row.BareLoop), Format(row.Cpu)]);
+        Tables.Write(terminal, ["", "GPU", "one lane", "bare loop", "CPU"], rows);
         Tables.WriteNames(terminal, [("device", Device), ("method", Method)]);
         terminal.Out.Write('\n');
         foreach (var conclusion in Conclusions)

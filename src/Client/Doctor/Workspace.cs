@@ -66,21 +66,13 @@ internal sealed class Workspace(Catalogue catalogue, CancellationToken cancellat
     }
 
     /// <summary>Runs all rounds in memory.</summary>
-    /// <param name="setup">The run.</param>
-    /// <param name="afterFirstRound">Its time counts for no round.</param>
-    public TrainedModel Train(RunSetup setup, Action? afterFirstRound = null)
+    public TrainedModel Train(RunSetup setup)
     {
         var start = setup.Start.ToArray();
         var loop = new RoundLoop(setup);
         var ledger = new MemoryLedger();
-        loop.Run(ledger, FinishRound, cancellation);
+        loop.Run(ledger, _ => { }, cancellation);
         return new(start, loop.Rounds.Models.Model.ToArray(), setup.Architecture.Parameters.Dim, ledger.Records[^1]);
-
-        void FinishRound(RoundRecord record)
-        {
-            if (record.Round == 1 && afterFirstRound is not null)
-                loop.Pause(afterFirstRound);
-        }
     }
 
     public void Dispose() => _folder?.Delete(recursive: true);

@@ -43,6 +43,8 @@ internal sealed class WorkerStorage : VectorStorage, IQueuedVector
 
     internal override VectorStorage TryView() => Slice(0, Length);
 
+    internal override IMeanOfVectors CreateMean(int length) => length > 0 ? new WorkerMean(this, length) : base.CreateMean(length);
+
     public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length, _tensor.Owner);
 
     public override void Recycle()

@@ -49,7 +49,13 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
         if (setup.Problem.Parts is null)
             return new NodeModels(setup, dim, read, isAbsent);
         var nodes = new NodeModels(setup, dim, i => read(i).Slice(0, dim), isAbsent);
-        return new CompleteModels(setup, nodes, i => read(i).ToArray()[dim..], MeanBuffers);
+        return new CompleteModels(setup, nodes, ReadOwnValues, MeanBuffers);
+
+        float[] ReadOwnValues(int node)
+        {
+            var model = read(node);
+            return model.Length == dim ? [] : model.Slice(dim, model.Length - dim).ToArray();
+        }
 
         float[] MeanBuffers()
         {

@@ -9,9 +9,7 @@ namespace Starling.Rounds.Models;
 /// <param name="isAbsent">Tells which of those nodes are currently left out.</param>
 internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read, Predicate<int> isAbsent) : IModels, IReadOnlyList<Vector>
 {
-    private readonly double[] _mean = new double[dim];
-    private readonly float[] _row = new float[dim];
-    private readonly Vector _average = Vector.Zeros(dim);
+    private readonly IMeanOfVectors _mean = setup.Start.Storage.CreateMean(dim);
     private int[] _evaluated = [];
 
     /// <summary>x̄ = (1/N) Σ x_i, formed in double, ascending by node, rounded once; valid until the next call.</summary>
@@ -19,11 +17,9 @@ internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read
     {
         get
         {
-            FormMean();
-            for (var j = 0; j < dim; j++)
-                _row[j] = (float)_mean[j];
-            _average.Storage.CopyFromHost(_row);
-            return _average;
+            _evaluated = ListEvaluated(setup, isAbsent);
+            _mean.Form(_evaluated.Select(read));
+            return _mean.Round();
         }
     }
 
@@ -50,31 +46,5 @@ internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read
         return present.Length > 0 ? present : all;
     }
 
-    public double? MeasureDistanceFromLastMean()
-    {
-        double sum = 0;
-        foreach (var node in _evaluated.Select(read))
-        {
-            node.Storage.CopyToHost(_row);
-            for (var j = 0; j < dim; j++)
-                sum += (_row[j] - _mean[j]) * (_row[j] - _mean[j]);
-        }
-
-        return sum / _evaluated.Length;
-    }
-
-    private void FormMean()
-    {
-        _evaluated = ListEvaluated(setup, isAbsent);
-        Array.Clear(_mean);
-        foreach (var node in _evaluated.Select(read))
-        {
-            node.Storage.CopyToHost(_row);
-            for (var j = 0; j < dim; j++)
-                _mean[j] += _row[j];
-        }
-
-        for (var j = 0; j < dim; j++)
-            _mean[j] /= _evaluated.Length;
-    }
+    public double? MeasureDistanceFromLastMean() => _mean.SumSquaredDistances(_evaluated.Select(read)) / _evaluated.Length;
 }

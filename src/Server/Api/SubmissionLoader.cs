@@ -77,8 +77,13 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
 
         if (files.PlugIn is { } wanted && wanted.Sha256 != served.Program?.CodeHash)
             throw DescribeMismatch(files, wanted);
-        var usesPython = served.Program?.Workers is not null && PlugInUse.IsNeeded(Parse(files, served));
-        return usesPython ? cache.Acquire(code: null, isSubmission: true) : null;
+        if (served.Program?.Workers is null)
+            return null;
+
+        // If a submission names the plug-in of a translated module, that plug-in's worker computes the graph on a GPU.
+        var experiment = Parse(files, served);
+        var lendsGpu = files.PlugIn is not null && experiment.Device is not ("auto" or "cpu") && PlugInUse.FindProgram(experiment) is not null;
+        return lendsGpu || PlugInUse.IsNeeded(experiment) ? cache.Acquire(code: null, isSubmission: true) : null;
     }
 
     private InputException DescribeMismatch(IncomingFiles files, AnnouncedPlugIn wanted)

@@ -28,17 +28,20 @@ internal sealed class LaneGuard(Action<string> showNote)
     // Clients that train hold it as readers, and the repetition as the writer.
     private readonly ReaderWriterLockSlim _gpu = new();
     private volatile LaneUse _checked;
-    private volatile bool _hasDiffered;
+    private volatile bool _staysAlone;
     private volatile bool _isRepeating;
 
     /// <summary>Whether all work must run in the main lane, and without replays.</summary>
-    public bool IsAlone => _hasDiffered || _isRepeating;
+    public bool IsAlone => _staysAlone || _isRepeating;
 
     /// <summary>What has been found to give the bits of a client that trains alone.</summary>
     public LaneUse Checked => _checked;
 
     /// <summary>Records what the work on this thread has used.</summary>
     public static void Record(LaneUse use) => _threadUse = use > _threadUse ? use : _threadUse;
+
+    /// <summary>Makes all later work run alone and without replays.</summary>
+    public void StayAlone() => _staysAlone = true;
 
     /// <summary>Returns the result of a client's work, which must be a pure function.</summary>
     /// <param name="work">The work.</param>
@@ -47,7 +50,7 @@ internal sealed class LaneGuard(Action<string> showNote)
     public T Run<T>(Func<T> work, Func<T, byte[]> digest, Action<T> discard)
         where T : class
     {
-        if (_checked == LaneUse.Replays || _hasDiffered)
+        if (_checked == LaneUse.Replays || _staysAlone)
             return work();
         var result = RunBesideOthers(work, out var use);
         if (use <= _checked)
@@ -59,7 +62,7 @@ internal sealed class LaneGuard(Action<string> showNote)
             if (use <= _checked)
                 return result ?? Repeat(work);
             var alone = Repeat(work);
-            if (!_hasDiffered && result is not null && digest(result).SequenceEqual(digest(alone)))
+            if (!_staysAlone && result is not null && digest(result).SequenceEqual(digest(alone)))
                 _checked = use;
             else
                 RecordDifference();
@@ -113,7 +116,7 @@ internal sealed class LaneGuard(Action<string> showNote)
 
     private void RecordDifference()
     {
-        _hasDiffered = true;
+        StayAlone();
         showNote(Note);
     }
 }
