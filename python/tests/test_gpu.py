@@ -120,6 +120,7 @@ SETTINGS = {
     "module": dict(kind="Net"),
     "fedbn": dict(kind="Net", model={"parts": {"personal": "bn*"}}),
     "moon": dict(kind="Net", algorithm={"name": "moon"}),
+    "translated": dict(kind="Normed", model={"cpu_backend": "native"}, algorithm=SPEED),
     "python-module": dict(kind="Net", algorithm={"name": "Plain"}),
 }
 
@@ -132,7 +133,7 @@ def experiment(kind, model={}, **keys):
     data = {"source": "digits", "train_samples": 60} if kind in ("Net", "Dropping") else {"source": kind}
     if keys.get("device") == "cuda":
         keys["device"] = GPU
-    if kind == "Net" or keys.get("device") == "cpu":
+    if kind != "Dropping":
         model = {"cpu_backend": "python", **model}
     return {
         "rounds": 2, "parallelism": "auto", "data": {**data, "clients": 3}, "model": {"kind": kind, **model}, "participation": {"kind": "full"},
@@ -208,7 +209,7 @@ def test_the_parameter_bytes_that_move_do_not_grow_with_the_steps(runs, name):
     few, many = (np.diff(runs[f"{name}-{steps}"]["test_moved"]) for steps in (2, 12))
     # A run that takes over five seconds writes interim results, which moves a few vectors. One vector per step would add 30.
     vector = 4 * 3003
-    assert max(abs(many - few)) < 10 * vector and min(few) > 0
+    assert max(abs(many - few)) < 10 * vector and runs[f"{name}-2"]["test_moved"][0] > 0
 
 
 def test_a_run_whose_worker_is_killed_resumes_to_the_same_hash(home, runs):

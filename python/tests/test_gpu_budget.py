@@ -1,4 +1,4 @@
-"""What a local step costs on a GPU, and the checks that wait until a client has finished. The second device stands in for the GPU."""
+"""What a local step in Python costs on a GPU, and the checks that wait until a client has finished. The second device stands in for the GPU."""
 
 import json
 import shutil
@@ -81,7 +81,7 @@ COMPRESSED = {
 def experiment(kind, log, steps, model={}, **keys):
     data = {"source": "digits", "train_samples": 168} if kind == "Net" else {"source": kind}
     return {
-        "rounds": ROUNDS, "device": "cuda", "data": {**data, "clients": CLIENTS}, "model": {"kind": kind, "log": log, **model},
+        "rounds": ROUNDS, "device": "cuda", "data": {**data, "clients": CLIENTS}, "model": {"kind": kind, "log": log, "cpu_backend": "python", **model},
         "participation": {"kind": "full"}, "local": {"steps": steps, "batch_size": BATCH, "learning_rate": 0.01},
         "evaluation": {"every": ROUNDS}, "output": {"checkpoint_seconds": 3600}, **keys,
     }
@@ -103,10 +103,10 @@ def runs(home):
     }
     for name, down in ("dense", {"kind": "none"}), ("sparse", {"kind": "top_k", "fraction": 0.1}):
         experiments[name] = experiment("Work", f"{name}.log", 1, compression={"down": down})
-        experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, {"cpu_backend": "python"}, compression={"down": down}, device="cpu")
+        experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, compression={"down": down}, device="cpu")
     for name, keys in COMPRESSED.items():
         experiments[name] = experiment("Work", f"{name}.log", 1, **keys)
-        experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, {"cpu_backend": "python"}, **keys, device="cpu")
+        experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, **keys, device="cpu")
     return run_all(home, "net.py", experiments)
 
 
@@ -131,7 +131,7 @@ def per_step(home, runs):
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("name, round_trips, scalars", [("fedavg", 1, 0), ("fedau", 1, 0), ("fedspeed", 3, 1), ("dfedsam", 3, 1)])
 def test_round_trips_and_scalars_per_step(per_step, kind, name, round_trips, scalars):
-    assert [per_step(kind, name, counter) for counter in ("round_trips", "scalar_reads", "downloads")] == [round_trips, scalars, 0]
+    assert [per_step(kind, name, counter) for counter in ("round_trips", "downloads", "scalar_reads")] == [round_trips, scalars, 0]
 
 
 @pytest.mark.parametrize("kind", KINDS)
@@ -146,9 +146,9 @@ def test_a_sam_step_reads_its_batch_once(per_step, name):
 
 
 @pytest.mark.parametrize("name", ["dense", "sparse"])
-def test_a_broadcast_is_uploaded_once_for_all_clients(runs, home, name):
-    # The other uploads are the two tensors of each client's batch, and its update for the server.
-    assert count_cheapest_round(home / f"{name}.log", CLIENTS, "uploads") == 1 + 3 * CLIENTS
+def test_neither_a_broadcast_nor_an_update_is_uploaded(runs, home, name):
+    # The uploads are the two tensors of each client's batch.
+    assert count_cheapest_round(home / f"{name}.log", CLIENTS, "uploads") == 2 * CLIENTS
     assert runs[name].hash == runs[f"{name}-cpu"].hash
 
 

@@ -34,13 +34,17 @@ from core.onebit_adam import OneBitAdam
 from torch import nn
 
 # The number of run directories tells the experiments apart.
-def log_backward(*args, backward=torch.Tensor.backward, **keys):
+def log_gradient(rows=None):
     with open(f"{len(os.listdir('runs'))}.log", "a") as file:
         print(json.dumps(dict(second_device.counts, bytes=sum(second_device.transferred.values()))), file=file)
+
+def log_backward(*args, backward=torch.Tensor.backward, **keys):
+    log_gradient()
     return backward(*args, **keys)
 
 if os.environ.get("CUDA_VISIBLE_DEVICES"):
     torch.Tensor.backward = log_backward
+    second_device.watch_lanes(log_gradient)
 
 class Net(nn.Sequential):
     def __init__(self):
@@ -137,7 +141,7 @@ KEYS = {
 }
 MODELS = {
     "mlp": dict(kind="mlp", hidden=[512]), "module": dict(kind="Net", cpu_backend="python"), "task": dict(kind="Work", cpu_backend="python"),
-    "parts": dict(kind="mlp", hidden=[512], parts={"personal": 1}), "moduleparts": dict(kind="Net", parts={"personal": "3.*"}),
+    "parts": dict(kind="mlp", hidden=[512], parts={"personal": 1}), "moduleparts": dict(kind="Net", cpu_backend="python", parts={"personal": "3.*"}),
     "resnet": dict(kind="resnet18"),
 }
 STEPPING = [(model, name) for model in ("mlp", "module", "task") for name in ("FedProx", "FedSpeed", "DFedSAM", "FedAU")]
@@ -218,11 +222,11 @@ def test_a_module_with_parts_moves_only_its_buffers(runs):
 
 # Some rounds also check for hidden state or write interim results.
 @pytest.mark.parametrize("model, name", STEPPING + COMPRESSING)
-def test_a_round_moves_only_its_messages(runs, model, name):
+def test_a_round_moves_no_vector(runs, model, name):
     steps = CLIENTS * (1 if (model, name) in COMPRESSING else 3)
     totals = [step["bytes"] for step in runs[f"{model}-{name}"].steps[2 * steps:ROUNDS * steps:steps]]
     moved = min(after - before for before, after in zip(totals, totals[1:]))
-    assert 0 < moved / CLIENTS / VECTOR <= (4.1 if name == "DFedSAM" else 3)
+    assert 0 < moved / CLIENTS / VECTOR < 0.1
 
 
 def test_round_trips_of_a_gradient(runs):

@@ -22,23 +22,25 @@ def Net():
 """
 
 
-def compute_with_integers(x):
+def compute_with_integers(x, part):
     total = 0
-    for position, bits in enumerate(x.view(torch.int32).tolist(), 1):
-        value = position * 0x9E3779B97F4A7C15 + bits
+    for index, bits in enumerate(x.view(torch.int32).tolist()):
+        if index % part == 0:
+            total *= 0x9E3779B97F4A7C15
+        factor = (index % part + 1) * 0x9E3779B97F4A7C15
         for multiplier in 0xBF58476D1CE4E5B9, 0x94D049BB133111EB:
-            value = value * multiplier % 2**64
-            value ^= value >> 32
-        total += value
+            factor = factor * multiplier % 2**64
+            factor ^= factor >> 32
+        total += (factor | 1) * bits
     return total % 2**64
 
 
 @pytest.mark.parametrize("length", [1, 3, 1001])
-@pytest.mark.parametrize("longest_whole", [0, 1001])
-def test_the_checksum_is_exact(monkeypatch, length, longest_whole):
-    monkeypatch.setattr("starling._gpu.vector_operations._SHORT_VECTOR", longest_whole)
+@pytest.mark.parametrize("part", [2, 1024])
+def test_the_checksum_is_exact(monkeypatch, length, part):
+    monkeypatch.setattr("starling._gpu.vector_operations._CHECKSUM_PART", part)
     x = torch.randn(length, generator=torch.Generator().manual_seed(length))
-    assert int(checksum(x)) % 2**64 == compute_with_integers(x)
+    assert int(checksum(x)) % 2**64 == compute_with_integers(x, part)
 
 
 def test_the_checksum_depends_on_every_bit_and_on_the_order():
@@ -61,12 +63,12 @@ def home(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def runs(home):
-    gpu = dict(device="cuda", algorithm={"name": "scaffold"})
+    gpu = dict(device="cuda", model={"kind": "Net", "cpu_backend": "python"}, algorithm={"name": "scaffold"})
     return run_all(home, "net.py", {
         "gpu": gpu,
         "spilled": dict(gpu, max_memory="1MB"),
         "earlier": dict(gpu, rounds=2),
-        "cpu": dict(gpu, device="cpu", model={"kind": "Net", "cpu_backend": "python"}),
+        "cpu": dict(gpu, device="cpu"),
     })
 
 
@@ -86,7 +88,7 @@ def test_checksums_change_only_the_state_hash_and_survive_spilling(runs):
 @needs_second_device
 def test_a_run_of_worker_3_continues_with_checksums_to_the_same_model(home, runs):
     [path] = (home / "runs" / "earlier").glob("*/manifest.json")
-    manifest = json.loads(path.read_text().replace(", with checksums", ""))
+    manifest = json.loads(path.read_text().replace(", with checksums 2", ""))
     manifest["packages"]["Starling Python worker"] = "3"
     path.write_text(json.dumps(manifest))
 

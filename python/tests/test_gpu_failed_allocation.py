@@ -19,21 +19,18 @@ NOTE = "The GPU was nearly full"
 HOOKS = """
 import time
 import starling._gpu.gpu
-import starling._model.network
-gradient = starling._model.network.Network.gradient
 failures = []
-def watch_step(network, inputs, *arguments):
+def watch_step(rows):
     with open("workers.log", "a") as file:
-        print(os.getpid(), len(inputs), file=file)
-    if os.path.exists("full") and len(inputs) == 3:
+        print(os.getpid(), rows, file=file)
+    if os.path.exists("full") and rows == 3:
         os.remove("full")
         failures.append(1)
         if os.path.exists("fatal"):
             raise MemoryError("too full")
     if os.path.exists("slow"):
         time.sleep(0.3)
-    return gradient(network, inputs, *arguments)
-starling._model.network.Network.gradient = watch_step
+second_device.watch_lanes(watch_step)
 starling._gpu.gpu.count_failed_allocations = lambda device: len(failures)
 """
 

@@ -17,22 +17,26 @@ if torch.__version__ < (2, 10):
 pytestmark = pytest.mark.skipif(Path("/proc/driver/nvidia").exists(), reason="a CUDA build of libtorch would take the GPU")
 
 LENET_PARAMETERS = 15_031
-# Logs the counters at each forward pass, in a file for each run. An allocation seems to fail during the last run.
+# Logs the counters at each gradient and each piece of an evaluation, in a file for each run. An allocation seems to fail during the last run.
 HOOKS = f"""
 import glob
 import json
 import starling._gpu.gpu
-import starling._model.network
+import starling._gpu.graph_lane as graph_lane
 
-forward = starling._model.network.Network.forward
+compute_scores = graph_lane.GraphLane.compute_scores
 
-def log_forward(network, inputs):
-    counts = dict(second_device.counts, is_training=network.module.training, models=second_device.transferred[{LENET_PARAMETERS}])
+def log_pass(is_training):
+    counts = dict(second_device.counts, is_training=is_training, models=second_device.transferred[{LENET_PARAMETERS}])
     with open(f"{{len(glob.glob('runs/*/*/manifest.json'))}}.log", "a") as file:
         print(json.dumps(counts), file=file)
-    return forward(network, inputs)
 
-starling._model.network.Network.forward = log_forward
+def log_piece(*arguments):
+    log_pass(is_training=False)
+    compute_scores(*arguments)
+
+second_device.watch_lanes(lambda rows: log_pass(is_training=True))
+graph_lane.GraphLane.compute_scores = log_piece
 starling._gpu.gpu.count_failed_allocations = lambda device: int(os.path.exists("4.log"))
 """
 NODES = 3
@@ -61,13 +65,12 @@ def runs(tmp_path_factory):
     code, output = call("run", *write_all(home, EXPERIMENTS), "--json", cwd=home, python=create_python(home, HOOKS))
     assert code == 0, output
     events = [json.loads(line) for line in output.splitlines() if line.startswith("{")]
-    started, finished = ([event for event in events if event["event"] == kind] for kind in ("started", "finished"))
+    finished = [event for event in events if event["event"] == "finished"]
     runs = {name: starling.load(end["directory"]) for name, end in zip(EXPERIMENTS, finished)}
-    for number, (run, start) in enumerate(zip(runs.values(), started), 1):
+    for number, run in enumerate(runs.values(), 1):
         passes = [json.loads(line) for line in (home / f"{number}.log").read_text().splitlines()]
         run.steps = [counts for counts in passes if counts["is_training"]]
         run.pieces = [counts for counts in passes if not counts["is_training"]]
-        run.notes = start.get("notes", [])
         run.output = output
     return runs
 
@@ -76,36 +79,27 @@ def count_between(before, after, *counters):
     return [after.get(counter, 0) - before.get(counter, 0) for counter in counters]
 
 
-# No check for hidden state falls on the fifth step.
-def test_a_step_of_resnet18_has_few_operators_and_no_wait(runs):
-    operations, *waits = count_between(*runs["resnet"].steps[4:6], "operations", "downloads", "scalar_reads")
-    assert 164 < operations <= 190 and waits == [0, 0], operations
+def test_a_step_of_resnet18_is_one_replay_and_a_few_operators_without_a_wait(runs):
+    operations, *others = count_between(*runs["resnet"].steps[4:6], "operations", "replays", "downloads", "scalar_reads")
+    assert 0 < operations <= 12 and others == [1, 0, 0], operations
 
 
 def test_a_piece_of_an_evaluation_uploads_only_its_samples_and_waits_once(runs):
-    counters = "operations", "uploads", "downloads", "scalar_reads", "round_trips"
-    operations, *transfers = count_between(*runs["resnet"].pieces[:2], *counters)
-    assert 68 < operations <= 80 and transfers == [2, 1, 0, 1], operations
+    counters = "uploads", "downloads", "scalar_reads", "round_trips"
+    assert count_between(*runs["resnet"].pieces[:2], *counters) == [1, 1, 0, 1]
 
 
 @pytest.mark.parametrize("name", ["ring", "fedspeed"])
 def test_both_gradients_of_a_sam_step_share_one_upload(runs, name):
     steps = runs[name].steps
-    assert count_between(steps[4], steps[5], "uploads") == [0]
-    assert count_between(steps[4], steps[6], "uploads") == [2]
+    assert count_between(steps[5], steps[6], "uploads") == [0]
+    assert count_between(steps[4], steps[6], "uploads") == [1]
 
 
-def test_a_gossip_evaluation_uploads_the_mean_once_and_downloads_each_node_twice(runs):
+def test_a_gossip_evaluation_moves_no_model(runs):
     pieces = runs["ring"].pieces
-    # The three pieces of the training samples are followed by the test samples, and those by each node's accuracy.
-    assert count_between(pieces[0], pieces[3], "models") == [0]
-    assert count_between(pieces[3], pieces[4], "models") == [NODES * 4 * LENET_PARAMETERS]
-
-
-def test_only_a_small_model_is_advised_to_use_the_cpu(runs):
-    advised = {name: sum("device: cpu is probably faster" in note for note in run.notes) for name, run in runs.items()}
-    assert advised == {"resnet": 0, "ring": 1, "fedspeed": 1, "full": 1}
-    assert "probably faster" not in json.dumps(runs["ring"].manifest)
+    # The training samples are followed by the test samples, and those by each node's accuracy.
+    assert count_between(runs["ring"].steps[0], pieces[1 + NODES], "models") == [0]
 
 
 def test_a_failed_allocation_in_a_successful_call_is_noted(runs):

@@ -35,16 +35,14 @@ FEATURES = {
     "personal": dict(model={**MODELS["mlp"], "parts": {"personal": "4.*"}}),
     "adversarial": dict(local={**LOCAL, "adversarial": {"radius": 0.1, "steps": 1, "step": 0.1}}),
 }
+# A run with one lane trains its first client twice, so this is the first step of round 3.
 FILLS_MEMORY = """
-import starling._model.network
-gradient = starling._model.network.Network.gradient
 calls = []
-def fill_memory(*arguments):
+def fill_memory(rows):
     calls.append(1)
-    if len(calls) == 9:
+    if len(calls) == 11:
         second_device.memory_limit = 0
-    return gradient(*arguments)
-starling._model.network.Network.gradient = fill_memory
+second_device.watch_lanes(fill_memory)
 """
 RECORDS_PEAK = """
 import starling._gpu.gpu
@@ -58,15 +56,12 @@ starling._gpu.gpu.Gpu.operations = record_peak
 """
 FAILS_ON_THREE_SAMPLES = """
 import time
-import starling._model.network
-gradient = starling._model.network.Network.gradient
-def fail_or_wait(network, inputs, *arguments):
-    if len(inputs) == 3:
+def fail_or_wait(rows):
+    if rows == 3:
         second_device.fail()
     if os.path.exists("slow"):
-        time.sleep(1)
-    return gradient(network, inputs, *arguments)
-starling._model.network.Network.gradient = fail_or_wait
+        time.sleep(0.2)
+second_device.watch_lanes(fail_or_wait)
 """
 
 
@@ -133,14 +128,14 @@ def test_a_run_gives_the_results_of_the_cpu(runs, name):
     assert on_gpu["test_loss"] == pytest.approx(on_cpu["test_loss"], rel=1e-5)
 
 
-def test_each_gpu_gets_one_thread(runs):
+def test_one_gpu_gets_eight_threads_and_each_of_several_gets_one(runs):
     assert runs["two"].hash == runs["longer"].hash
-    for name, lines in ("longer", "cuda:0\"?\nparallelism: 1\n"), ("two", "cuda:1\"\nparallelism: 2\n"):
+    for name, lines in ("longer", "cuda:0\"?\nparallelism: 8\n"), ("two", "cuda:1\"\nparallelism: 2\n"):
         assert re.search(lines, (runs[name].path / "experiment.yaml").read_text())
 
 
 def test_a_run_without_gpu_memory_names_the_settings_and_resumes_on_its_backend(folder, runs, python):
-    file = write_all(folder, {"full": experiment("cuda", rounds=4, output={"checkpoint_seconds": 0})})
+    file = write_all(folder, {"full": experiment("cuda", rounds=4, parallelism=1, output={"checkpoint_seconds": 0})})
     code, output = call("run", *file, python=create_python(folder, FILLS_MEMORY))
     assert code == 1 and "GPU ran out of memory" in output and "local.batch_size" in output and "max_memory" in output, output
     (directory,) = (folder / "runs" / "full").glob("2*")
@@ -158,7 +153,7 @@ def test_a_run_without_gpu_memory_names_the_settings_and_resumes_on_its_backend(
 
 def test_max_memory_limits_the_states_of_the_current_round(folder):
     vector = 4 * (64 * 1000 + 1000 + 1000 * 10 + 10)
-    keys = dict(model={"kind": "mlp", "hidden": [1000]}, algorithm={"name": "fedspeed"}, max_memory="2MB", rounds=1)
+    keys = dict(model={"kind": "mlp", "hidden": [1000]}, algorithm={"name": "fedspeed"}, max_memory="2MB", rounds=1, parallelism=1)
     data = {"source": "digits", "train_samples": 200, "clients": 50}
     file = write_all(folder, {"states": experiment("cuda", data=data, local={**LOCAL, "steps": 1}, **keys)})
     code, output = call("run", *file, python=create_python(folder, RECORDS_PEAK))

@@ -26,7 +26,7 @@ SMALL = {
     "rounds": 2, "device": "cuda", "data": {"source": "digits", "train_samples": 40, "test_fraction": 0.02, "clients": 2},
     "participation": {"kind": "full"}, "local": {"steps": 2, "batch_size": 4, "learning_rate": 0.1},
 }
-# The CPU would translate the module, and would reject this precision.
+# The CPU would reject this precision.
 ARMS = {"module": SMALL, "built-in": {**SMALL, "model": {"kind": "mlp", "hidden": [8]}, "precision": "tf32"}}
 
 

@@ -48,14 +48,18 @@ if gpu == "1" and os.path.exists("other-model"):
 backward = second_device.torch.Tensor.backward
 steps = []
 
-def record_backward(*arguments, **keys):
+def record_step(rows=None):
     steps.append(1)
     Path("workers", f"{gpu}-{os.getpid()}").touch()
-    if len(steps) == 11 and os.path.exists("full"):
+    if len(steps) == 13 and os.path.exists("full"):
         second_device.memory_limit = 0
+
+def record_backward(*arguments, **keys):
+    record_step()
     return backward(*arguments, **keys)
 
 second_device.torch.Tensor.backward = record_backward
+second_device.watch_lanes(record_step)
 """
 SMALL = {
     "rounds": 3, "device": "cuda", "parallelism": "auto", "data": {"source": "digits", "train_samples": 40, "test_fraction": 0.02, "clients": 2},
@@ -65,6 +69,7 @@ MLP = {**SMALL, "model": {"kind": "mlp", "hidden": [8]}}
 ARMS = {
     "dropout": SMALL,
     "task": {**SMALL, "model": {"kind": "Work"}, "data": {"source": "Work", "clients": 2}},
+    "python": {**SMALL, "model": {"kind": "Net", "cpu_backend": "python"}},
     "algorithm": {**MLP, "algorithm": {"name": "Halved"}},
     "built-in": MLP,
 }
@@ -104,18 +109,17 @@ def test_places_give_the_hashes_of_one_run_at_a_time_and_keep_its_runs(home):
     study = "net.py", *(f"{name}.yaml" for name in ARMS), "--seeds", 2
     code, output, gpus = run_study(home, "places", *study, "--gpus", "0,0,1")
     assert code == 0 and set(gpus) == {0, 1} and len(gpus) >= 3, output
-    assert output.count("device: cpu is probably faster") == 1 and "probably faster" not in (home / "places/table.txt").read_text()
     assert all("with vectors" in json.dumps(runs[0].manifest) for runs in starling.Study(home / "places").runs.values())
 
     code, output, _ = run_study(home, "plain", *study)
     assert code == 0 and read_results(home / "places") == read_results(home / "plain"), output
 
     code, output, _ = run_study(home, "plain", *study, "--gpus", "1")
-    assert (code, count_kept(output)) == (0, 8), output
+    assert (code, count_kept(output)) == (0, 10), output
 
 
 def test_a_study_without_memory_continues_with_a_shorter_list(home, monkeypatch):
-    study = "built-in.yaml", "fedspeed.yaml", "--seeds", 2
+    study = "built-in.yaml", "fedspeed.yaml", "--seeds", 2, "--set", "parallelism=1"
     (home / "full").touch()
     code, output, gpus = run_study(home, "short", *study, "--gpus", "1,1")
     (home / "full").unlink()

@@ -84,14 +84,16 @@ def succeed(*arguments):
 class Server:
     process = None
     token = None
+    data = "served"
+    log = "server.log"
 
     def __init__(self, **variables):
         self.variables = {"STARLING_PYTHON": sys.executable, **variables}
 
     def start(self, *arguments):
-        line = [*shlex.split(os.environ["STARLING"]), "serve", *arguments, "--data", "served", "--urls", "http://127.0.0.1:0,http://127.0.0.1:0"]
+        line = [*shlex.split(os.environ["STARLING"]), "serve", *arguments, "--data", self.data, "--urls", "http://127.0.0.1:0,http://127.0.0.1:0"]
         environment = {**os.environ, **self.variables, "STARLING_CERT_PASSWORD": "secret", "DOTNET_PROCESSOR_COUNT": "2"}
-        with open("server.log", "w") as log:
+        with open(self.log, "w") as log:
             self.process = subprocess.Popen(line, env=environment, stdout=log, stderr=log, start_new_session=True)
         wait_for(lambda: "token file: " in self.read_log() or self.process.poll() is not None)
         assert self.process.poll() is None, self.read_log()
@@ -108,7 +110,7 @@ class Server:
         Path("token").write_text(self.token)
 
     def read_log(self):
-        return Path("server.log").read_text()
+        return Path(self.log).read_text()
 
     def request(self, path, body=None):
         headers = {"Content-Type": "application/json", "Authorization": f"Bearer {self.token or self.owner}"}

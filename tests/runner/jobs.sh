@@ -76,6 +76,11 @@ repeat_pytest() {
   run_pytest /usr/bin/python3 "$@"
 }
 
+# Runs the full form of tests that --long shortens.
+run_full_pytest() {
+  STARLING_TEST_FORM=full run_pytest "$(locate_main_python)" "$@"
+}
+
 # Runs a command, and counts it as one test.
 run_check() {
   if "$@" >"$log" 2>&1 </dev/null; then passed=1; else failed=1; fi

@@ -49,12 +49,12 @@ internal sealed class GpuFailures(PythonProcess process, WorkerLanes lanes)
         return ReportLoss(experiment);
     }
 
-    /// <summary>Kills the worker, because a kernel of a cancelled experiment does not end, and returns what the caller must throw.</summary>
-    public Exception KillOverdue(CancellationToken experiment)
+    /// <summary>Kills the worker, because a kernel of a cancelled experiment does not end.</summary>
+    public void KillOverdue(CancellationToken experiment)
     {
+        _culprit ??= NumberOf(experiment);
         process.OnOverdue?.Invoke();
         process.Kill();
-        return RecordEnd(new(Ended), experiment);
     }
 
     /// <summary>Returns what an experiment must throw when it finds that the worker has ended.</summary>

@@ -34,7 +34,7 @@ internal sealed class GpuLink(PythonProcess process, ModelWorkers workers, GpuFa
 
     /// <summary>Waits until this thread has the worker to itself. Returns null if it has that already.</summary>
     /// <param name="experiment">The experiment's token.</param>
-    public WorkerLease? Lease(CancellationToken experiment) => Lease(isPoll: false, experiment);
+    public WorkerLease? Lease(CancellationToken experiment) => Lease(isPoll: false, experiment, until: experiment);
 
     /// <summary>Makes a call that creates pinned memory, and maps that memory.</summary>
     public SharedMemory Map(WorkerCall call, CancellationToken experiment)
@@ -47,25 +47,11 @@ internal sealed class GpuLink(PythonProcess process, ModelWorkers workers, GpuFa
     public void Await(GpuSignal signal, CancellationToken experiment)
     {
         if (HoldsWorker)
-        {
-            Poll(signal, experiment);
-            return;
-        }
-
-        if (!TryBecomeSender(signal, experiment))
-            return;
-        try
-        {
-            Poll(signal, experiment);
-        }
-        finally
-        {
-            lock (_gate)
-            {
-                _isSending = false;
-                Monitor.PulseAll(_gate);
-            }
-        }
+            Poll(signal, experiment, until: experiment);
+        else if (TryBecomeSender(signal, experiment))
+            SendForAll(signal, experiment);
+        if (!Queue.HasFinished(signal))
+            AwaitCancelled(signal, experiment);
     }
 
     /// <summary>Sends the queue, and returns whether the GPU has reached any signal. The caller must hold the worker.</summary>
@@ -90,12 +76,12 @@ internal sealed class GpuLink(PythonProcess process, ModelWorkers workers, GpuFa
         return true;
     }
 
-    // Returns false if another thread has collected the signal meanwhile.
+    // Returns false if another thread has collected the signal meanwhile, or if the experiment has been cancelled.
     private bool TryBecomeSender(GpuSignal signal, CancellationToken experiment)
     {
         lock (_gate)
         {
-            while (!Queue.HasFinished(signal))
+            while (!Queue.HasFinished(signal) && !experiment.IsCancellationRequested)
             {
                 if (!_isSending)
                 {
@@ -103,7 +89,6 @@ internal sealed class GpuLink(PythonProcess process, ModelWorkers workers, GpuFa
                     return true;
                 }
 
-                experiment.ThrowIfCancellationRequested();
                 Monitor.Wait(_gate, _recheck);
             }
 
@@ -111,34 +96,70 @@ internal sealed class GpuLink(PythonProcess process, ModelWorkers workers, GpuFa
         }
     }
 
-    private void Poll(GpuSignal signal, CancellationToken experiment)
+    private void SendForAll(GpuSignal signal, CancellationToken experiment)
     {
-        var lastSignal = Stopwatch.GetTimestamp();
-        long? cancelled = null;
-        while (!Queue.HasFinished(signal))
+        try
         {
-            if (experiment.IsCancellationRequested)
-                cancelled ??= Stopwatch.GetTimestamp();
-            if (PollOnce(cancelled, experiment))
-                lastSignal = Stopwatch.GetTimestamp();
-            else if (Stopwatch.GetElapsedTime(lastSignal) > _eagerPolling)
-                Thread.Sleep(1);
+            Poll(signal, experiment, until: experiment);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _isSending = false;
+                Monitor.PulseAll(_gate);
+            }
         }
     }
 
-    // Each poll returns its lease in time, even if a kernel never ends.
-    private bool PollOnce(long? cancelled, CancellationToken experiment)
+    // Each poll returns its lease in time, so the lease would not notice a kernel that never ends. That kernel would block other experiments.
+    private void AwaitCancelled(GpuSignal signal, CancellationToken experiment)
     {
-        using var lease = Lease(isPoll: true, experiment);
-        if (cancelled is { } since && Stopwatch.GetElapsedTime(since) > WorkerLease.GracePeriod)
-            throw failures.KillOverdue(experiment);
+        using var grace = new CancellationTokenSource(WorkerLease.GracePeriod);
+        var hasPolled = Poll(signal, experiment, until: grace.Token);
+        if (Queue.HasFinished(signal))
+            return;
+
+        // Without polls, the worker is in a long call of another experiment, and the kernel has had no chance.
+        if (hasPolled)
+            failures.KillOverdue(experiment);
+        throw new OperationCanceledException(experiment);
+    }
+
+    // Returns whether it has got the worker recently.
+    private bool Poll(GpuSignal signal, CancellationToken experiment, CancellationToken until)
+    {
+        var lastSignal = Stopwatch.GetTimestamp();
+        var lastPoll = 0L;
+        try
+        {
+            while (!Queue.HasFinished(signal) && !until.IsCancellationRequested)
+            {
+                if (PollOnce(experiment, until))
+                    lastSignal = Stopwatch.GetTimestamp();
+                else if (Stopwatch.GetElapsedTime(lastSignal) > _eagerPolling)
+                    Thread.Sleep(1);
+                lastPoll = Stopwatch.GetTimestamp();
+            }
+        }
+        catch (OperationCanceledException e) when (e.CancellationToken == until && !failures.HasCause)
+        {
+            // The caller decides how to go on.
+        }
+
+        return lastPoll > 0 && Stopwatch.GetElapsedTime(lastPoll) < WorkerLease.GracePeriod / 2;
+    }
+
+    private bool PollOnce(CancellationToken experiment, CancellationToken until)
+    {
+        using var lease = Lease(isPoll: true, experiment, until);
         return Send(experiment);
     }
 
-    private WorkerLease? Lease(bool isPoll, CancellationToken experiment)
+    private WorkerLease? Lease(bool isPoll, CancellationToken experiment, CancellationToken until)
     {
         if (HoldsWorker)
             return null;
-        return workers.TryTake(process, isPoll, experiment) ? new(process, workers.Return, experiment) : throw failures.ReportLoss(experiment);
+        return workers.TryTake(process, isPoll, until) ? new(process, workers.Return, experiment) : throw failures.ReportLoss(experiment);
     }
 }
