@@ -1,4 +1,4 @@
-#:package Starling@0.5.0
+#:package Starling@0.6.0
 #:package libtorch-cpu-$(NETCoreSdkPortableRuntimeIdentifier)@2.10.0
 using Starling;
 using Starling.Experiments;

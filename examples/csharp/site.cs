@@ -1,4 +1,4 @@
-#:package Starling.Joining@0.5.0
+#:package Starling.Joining@0.6.0
 using Starling.Joining;
 using Starling.Training.Data;
 

@@ -152,7 +152,7 @@ def test_neither_a_broadcast_nor_an_update_is_uploaded(runs, home, name):
     assert runs[name].hash == runs[f"{name}-cpu"].hash
 
 
-@pytest.mark.parametrize("name, round_trips", [("onebit-flat", 41), ("onebit-chunks", 41), ("econtrol", 27)])
+@pytest.mark.parametrize("name, round_trips", [("onebit-flat", 32), ("onebit-chunks", 32), ("econtrol", 19)])
 def test_round_trips_of_a_compressed_round_do_not_grow_with_the_tensors(runs, home, name, round_trips):
     assert count_cheapest_round(home / f"{name}.log", CLIENTS, "round_trips", rounds=ROUNDS - 2) == round_trips
     assert runs[name]["test_loss"][-1] == pytest.approx(runs[f"{name}-cpu"]["test_loss"][-1], rel=1e-5)

@@ -230,7 +230,7 @@ def test_a_round_moves_no_vector(runs, model, name):
 
 
 def test_round_trips_of_a_gradient(runs):
-    assert [count_step(runs[f"{model}-FedProx"], "round_trips") for model in ("mlp", "module", "task")] == [3, 0, 0]
+    assert [count_step(runs[f"{model}-FedProx"], "round_trips") for model in ("mlp", "module", "task")] == [2, 0, 0]
 
 
 @pytest.mark.parametrize("model, name", COMPARED)

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 import torch
 from conftest import ORDINARY_WORKERS, call, write_all
+from lane_cases import WITHOUT_LANES
 from second_device_python import create_python
 from test_served_code import Server, wait_for
 
@@ -19,6 +20,7 @@ NOTE = "The GPU was nearly full"
 HOOKS = """
 import time
 import starling._gpu.gpu
+import starling._model.network
 failures = []
 def watch_step(rows):
     with open("workers.log", "a") as file:
@@ -30,7 +32,11 @@ def watch_step(rows):
             raise MemoryError("too full")
     if os.path.exists("slow"):
         time.sleep(0.3)
+def watch_call(network, inputs, *arguments, gradient=starling._model.network.Network.gradient):
+    watch_step(len(inputs))
+    return gradient(network, inputs, *arguments)
 second_device.watch_lanes(watch_step)
+starling._model.network.Network.gradient = watch_call
 starling._gpu.gpu.count_failed_allocations = lambda device: len(failures)
 """
 
@@ -59,7 +65,8 @@ def test_a_study_records_the_finding_and_replaces_the_worker(folder):
 
 @pytest.mark.parametrize("does_step_fail", [False, True])
 def test_a_silo_marks_the_running_experiments_and_gives_the_next_a_new_worker(folder, monkeypatch, does_step_fail):
-    monkeypatch.setitem(ORDINARY_WORKERS, "STARLING_PYTHON", str(create_python(folder, HOOKS)))
+    # A step that fails in a lane ends its worker, which test_gpu_silos.py covers.
+    monkeypatch.setitem(ORDINARY_WORKERS, "STARLING_PYTHON", str(create_python(folder, HOOKS + (WITHOUT_LANES if does_step_fail else ""))))
     if does_step_fail:
         (folder / "fatal").touch()
     server = Server(**ORDINARY_WORKERS)

@@ -78,7 +78,6 @@ def test_a_small_device_has_fewer_lanes_and_a_peak_that_grows_neither_with_clien
     code, output = call("run", "few.yaml", "--seeds", RUNS, "--out", "study", cwd=home, python=create_python(home, SMALL))
     assert code == 0, output
     [study] = take_peaks(home)
-    print(few, many, study)  # DEBUG
     # The threads' timing moves the peak by a few vectors. One more for each further client or run would not fit.
     assert max(many, study) < min(few + 16, DEVICE / VECTOR)
 

@@ -29,7 +29,7 @@ import starling._gpu.streams as streams
 collect = streams.Streams.collect_signals
 def watch(rows):
     with open("workers.log", "a") as file:
-        print(os.getpid(), rows, file=file)
+        print(os.getpid(), silo, rows, file=file)
     if rows == 3:
         second_device.fail()
     if rows == 5:
@@ -61,10 +61,13 @@ def start(folder):
     servers = []
 
     def start_server(*arguments, **variables):
-        servers.append(Server(**{**variables, "STARLING_PYTHON": str(create_python(folder, HOOKS))}))
-        servers[-1].data, servers[-1].log = f"served-{len(servers)}", f"server-{len(servers)}.log"
-        servers[-1].start(*arguments, "--device", "cuda")
-        return servers[-1]
+        home = folder / f"silo-{len(servers)}"
+        home.mkdir()
+        server = Server(**{**variables, "STARLING_PYTHON": str(create_python(home, f"silo = {len(servers)}{HOOKS}"))})
+        server.data, server.log = str(home / "served"), str(home / "server.log")
+        server.start(*arguments, "--device", "cuda")
+        servers.append(server)
+        return server
 
     yield start_server
     for server in servers:
@@ -104,7 +107,8 @@ def train_on(server, folder, cases):
 
 
 def list_workers():
-    return {line.split()[0] for line in Path("workers.log").read_text().splitlines()}
+    """Returns the silo of each worker that has trained."""
+    return dict(line.split()[:2] for line in Path("workers.log").read_text().splitlines())
 
 
 @pytest.mark.parametrize("options, cases", [(["net.py"], CASES), (["--accept-code", "--client-grains"], FEW_CASES)], ids=["batches", "grains"])
@@ -123,7 +127,7 @@ def test_two_silos_have_the_hashes_of_a_local_run(folder, local, database, start
     ]
     served = train_on(silos[0], folder, FEW_CASES)
     assert list_hashes(served) == {name: local[name].hash for name in FEW_CASES}
-    assert len(list_workers()) == 2
+    assert set(list_workers().values()) == {"0", "1"}
 
 
 def test_an_experiment_loses_nothing_if_another_fails_hangs_or_fills_the_gpu(folder, local, start):

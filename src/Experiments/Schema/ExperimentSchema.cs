@@ -99,7 +99,7 @@ internal static class ExperimentSchema
         new(
             "parallelism", OptionKind.Integer,
             "Number of threads that train in this process, for all runs of a study together. auto is one per core, but one in total "
-                + "for a Python task, and one per GPU on GPUs.")
+                + "for a Python task. On a GPU, it is up to eight for a layer graph, and otherwise one.")
         {
             Min = 1, Max = 4096, NullWord = "auto",
         },

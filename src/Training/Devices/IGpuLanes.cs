@@ -9,9 +9,6 @@ internal interface IGpuLanes
     /// <summary>The most lanes of <c>parallelism: auto</c>, and of a silo.</summary>
     const int Default = 8;
 
-    /// <summary>The end of the kernel signature of a run with lanes.</summary>
-    const string Signature = "; lanes";
-
     /// <summary>How many lanes fit in the GPU's memory, from 1 to <see cref="Most"/>. No result depends on it.</summary>
     int Limit { get; }
 

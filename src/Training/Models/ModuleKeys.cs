@@ -25,7 +25,7 @@ internal static class ModuleKeys
     };
 
     /// <summary>The key that selects and records what computes the module. Stored runs without it stay in Python.</summary>
-    public static Option CpuBackend { get; } = new("cpu_backend", OptionKind.Word, "What computes the module on the CPU.")
+    public static Option CpuBackend { get; } = new("cpu_backend", OptionKind.Word, "Whether the module runs as a layer graph or in Python.")
     {
         Words = [Native, Python],
         DefaultText = "native if the module can be translated",
