@@ -32,7 +32,8 @@ name = os.environ.get("SECOND_DEVICE_NAME", "Second device")
 memory_limit = int(os.environ.get("SECOND_DEVICE_BYTES", 1 << 62))
 faults = set()              # "capture", "replay" and "pinning"
 transferred = Counter()     # bytes, by the number of elements of the tensor
-counts = Counter()          # round_trips, scalar_reads, uploads, downloads, operations, live_bytes, peak_bytes, failed_allocations, captures and replays
+# round_trips, scalar_reads, uploads, downloads, operations, live_bytes, peak_bytes, failed_allocations, captures and replays
+counts = Counter()
 
 _LOST = "CUDA error: device-side assert triggered"
 _is_lost = False

@@ -81,7 +81,8 @@ COMPRESSED = {
 def experiment(kind, log, steps, model={}, **keys):
     data = {"source": "digits", "train_samples": 168} if kind == "Net" else {"source": kind}
     return {
-        "rounds": ROUNDS, "device": "cuda", "data": {**data, "clients": CLIENTS}, "model": {"kind": kind, "log": log, "cpu_backend": "python", **model},
+        "rounds": ROUNDS, "device": "cuda", "data": {**data, "clients": CLIENTS},
+        "model": {"kind": kind, "log": log, "cpu_backend": "python", **model},
         "participation": {"kind": "full"}, "local": {"steps": steps, "batch_size": BATCH, "learning_rate": 0.01},
         "evaluation": {"every": ROUNDS}, "output": {"checkpoint_seconds": 3600}, **keys,
     }

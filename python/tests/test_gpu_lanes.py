@@ -165,7 +165,8 @@ def test_the_calls_that_lanes_leave_to_the_module_give_the_results_of_the_cpu(ho
         "ditto": dict(model=module, algorithm={"name": "ditto", "personal_learning_rate": 0.05}, evaluation={"client_test_fraction": 0.25}),
         "frozen": dict(model={**module, "buffers": {"freeze_after": 1}}, evaluation={"metrics": ["sharpness"]}),
     }
-    runs = train(home, {f"{name}-{device}": experiment(**keys, rounds=2, device=device) for name, keys in features.items() for device in ("cpu", "cuda")})
+    runs = train(home, {
+        f"{name}-{device}": experiment(**keys, rounds=2, device=device) for name, keys in features.items() for device in ("cpu", "cuda")})
     for name in features:
         on_cpu, on_gpu = runs[f"{name}-cpu"], runs[f"{name}-cuda"]
         assert "; lanes" in json.dumps(on_gpu.manifest)

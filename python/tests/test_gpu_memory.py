@@ -91,5 +91,6 @@ def test_a_run_that_runs_out_of_memory_continues_with_half_of_its_lanes(home, un
 
 
 def test_a_run_gives_up_when_one_lane_does_not_fit(home):
-    code, output = call("run", *write_all(home, {"full": fedspeed()}), cwd=home, python=create_python(home, f"second_device.memory_limit = {6 * VECTOR}"))
+    python = create_python(home, f"second_device.memory_limit = {6 * VECTOR}")
+    code, output = call("run", *write_all(home, {"full": fedspeed()}), cwd=home, python=python)
     assert code == 1 and "The GPU ran out of memory" in output and "local.batch_size" in output, output

@@ -122,7 +122,8 @@ def test_a_silo_has_the_results_of_a_local_run(folder, local, start, options, ca
 
 def test_two_silos_have_the_hashes_of_a_local_run(folder, local, database, start):
     silos = [
-        start("net.py", "--cluster", "lanes", "--insecure", "--silo-port", str(find_port()), "--gateway-port", str(find_port()), "--database", database)
+        start("net.py", "--cluster", "lanes", "--insecure", "--silo-port", str(find_port()), "--gateway-port", str(find_port()),
+              "--database", database)
         for _ in range(2)
     ]
     served = train_on(silos[0], folder, FEW_CASES)

@@ -51,7 +51,8 @@ def rounds(tmp_path_factory):
     """For each case, the increase of the counters in each round but the first."""
     home = write_inputs(tmp_path_factory.mktemp("traffic"))
     # With several threads, their waits share round trips.
-    train(home, {name: experiment(**{"local": TWELVE_STEPS, "rounds": ROUNDS, "parallelism": 1, **keys}) for name, (keys, _) in CASES.items()}, LOGS_EVALUATIONS)
+    shared = {"local": TWELVE_STEPS, "rounds": ROUNDS, "parallelism": 1}
+    train(home, {name: experiment(**{**shared, **keys}) for name, (keys, _) in CASES.items()}, LOGS_EVALUATIONS)
     increases = {}
     for number, name in enumerate(CASES, 1):
         evaluations = [json.loads(line) for line in (home / f"{number}.log").read_text().splitlines()]

@@ -34,7 +34,9 @@ internal sealed class LaneChecks(Workspace workspace, string device)
     {
         var setup = Load(IGpuLanes.Default);
         var lanes = Math.Min(IGpuLanes.Default, setup.Architecture.Lanes!.Limit);
-        return Agrees(setup) ? Finding.Ok($"{lanes} lanes give the bits of one") : Finding.Failed($"{lanes} lanes give other bits than one");
+        return Agrees(setup)
+            ? Finding.Ok($"{lanes} lanes give the bits of one")
+            : Finding.Failed($"{lanes} lanes give other bits than one");
     }
 
     // The guard would hide a difference, by training alone from then on.

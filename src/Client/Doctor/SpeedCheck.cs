@@ -46,8 +46,8 @@ internal sealed class SpeedCheck(Workspace workspace, int gpu)
 
     private static string DescribeMethod(SpeedRun run, SpeedRun cpuResNet) =>
         $"One round of FedAvg after a warm-up round, with default precision, on random 32 x 32 colour images: {run}, and an evaluation "
-        + $"of {run.Samples + Workspace.TestImageCount}. The GPU has as many lanes as fit, up to {IGpuLanes.Default}. The bare loop is plain "
-        + $"PyTorch with pinned uploads. The CPU uses all cores, and takes {cpuResNet} with ResNet-18.";
+        + $"of {run.Samples + Workspace.TestImageCount}. The GPU has as many lanes as fit, up to {IGpuLanes.Default}. "
+        + $"The bare loop is plain PyTorch with pinned uploads. The CPU uses all cores, and takes {cpuResNet} with ResNet-18.";
 
     private (RunSetup Setup, Rates Rates, Rates? OneLane) MeasureOnGpu(SpeedRun run)
     {

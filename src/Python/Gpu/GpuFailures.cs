@@ -35,7 +35,7 @@ internal sealed class GpuFailures(PythonProcess process, WorkerLanes lanes)
         }
     }
 
-    /// <summary>Returns what to throw for the error of a call. An operation in the same message may be that of another experiment.</summary>
+    /// <summary>Returns what to throw for the error of a call. Its message may have operations of another experiment.</summary>
     public Exception Explain(StarlingException failure) => _culprit is null ? failure : RecordEnd(failure, process.LastBorrower);
 
     /// <summary>Retires the worker, because it has not executed its whole queue, and returns what the caller must throw.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 
 namespace Starling.Python.Gpu;
@@ -112,7 +113,7 @@ internal sealed class GpuLink(PythonProcess process, ModelWorkers workers, GpuFa
         }
     }
 
-    // Each poll returns its lease in time, so the lease would not notice a kernel that never ends. That kernel would block other experiments.
+    // Each poll returns its lease in time, so the lease would not notice a kernel that never ends and blocks other experiments.
     private void AwaitCancelled(GpuSignal signal, CancellationToken experiment)
     {
         using var grace = new CancellationTokenSource(WorkerLease.GracePeriod);
@@ -127,6 +128,7 @@ internal sealed class GpuLink(PythonProcess process, ModelWorkers workers, GpuFa
     }
 
     // Returns whether it has got the worker recently.
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "The caller is synchronous and waits for a GPU, whose time no test replaces.")]
     private bool Poll(GpuSignal signal, CancellationToken experiment, CancellationToken until)
     {
         var lastSignal = Stopwatch.GetTimestamp();

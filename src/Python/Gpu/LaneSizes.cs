@@ -2,7 +2,7 @@ using Starling.Training.Graphs;
 
 namespace Starling.Python.Gpu;
 
-/// <summary>How many samples a lane computes at a time, and the memory that this takes. Results depend on it, so no GPU changes it.</summary>
+/// <summary>How many samples a lane computes at a time, and the memory for that. Results depend on it, so no GPU changes it.</summary>
 /// <param name="Capacity">The samples of an evaluation or a gradient, unless they affect each other.</param>
 /// <param name="MostRows">The most samples that fit in a lane.</param>
 /// <param name="BytesPerLane">The memory of a lane on the GPU, with the vectors of its client.</param>

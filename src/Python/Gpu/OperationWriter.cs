@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -6,6 +7,7 @@ using System.Text.Json;
 namespace Starling.Python.Gpu;
 
 /// <summary>Writes operations as the JSON that operation_queue.py reads.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A JSON writer over an array holds no resource.")]
 internal sealed class OperationWriter
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();

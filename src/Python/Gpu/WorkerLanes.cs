@@ -32,8 +32,8 @@ internal sealed class WorkerLanes
     }
 
     /// <summary>
-    /// Makes a pool that of its experiment, and frees the lanes of the previous one. The runs of a command share one token, and use a worker
-    /// one after another.
+    /// Makes a pool that of its experiment, and frees the lanes of the previous one. The runs of a command share one token, and use
+    /// a worker one after another.
     /// </summary>
     /// <returns>Whether it has replaced another pool.</returns>
     public bool Activate(LanePool pool, CancellationToken experiment)

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Starling.Python.Gpu;
 
-/// <summary>A mean on the GPU of a worker. It has the bits of a <see cref="HostMean"/>, but distances are summed in another order.</summary>
+/// <summary>A mean on a worker's GPU. It has the bits of a <see cref="HostMean"/>, but distances are summed in another order.</summary>
 /// <param name="like">A vector of the run.</param>
 /// <param name="dim">The length of the vectors.</param>
 internal sealed class WorkerMean(WorkerStorage like, int dim) : IMeanOfVectors

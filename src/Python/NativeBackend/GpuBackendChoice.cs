@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Starling.Python.NativeBackend;
 
-/// <summary>Decides whether a class of the plug-in trains on a GPU as a layer graph or in Python. It is translated as for the CPU.</summary>
+/// <summary>Decides whether a class of the plug-in trains on a GPU as a layer graph or in Python.</summary>
 /// <param name="program">Lends the processes.</param>
 /// <param name="definition">The class or function.</param>
 /// <param name="onCpu">Translates it.</param>

@@ -5,7 +5,7 @@ using Starling.Training.Graphs;
 
 namespace Starling.Python.Networks;
 
-/// <summary>A layer graph on a GPU as one thread sees it. Gradients and evaluations run in a lane, and all else in the worker's module.</summary>
+/// <summary>A layer graph on a GPU for one thread. Gradients and evaluations run in a lane, and all else in the module.</summary>
 /// <param name="graph">The model.</param>
 /// <param name="task">What the experiment asks of it.</param>
 /// <param name="sizes">The sizes of its batches.</param>
@@ -116,8 +116,11 @@ internal sealed class LaneNetwork(LayerGraph graph, ModelTask task, LaneSizes si
     public void MultiplyHessian(Vector x, float[] direction, Dataset data, ReadOnlySpan<int> rows, float[] into) =>
         module.MultiplyHessian(x, direction, data, rows, into);
 
+    private T UseLane<T>(Vector like, Func<GraphLane, T> work) =>
+        _lane is not null ? work(_lane) : pool.Use((WorkerStorage)like.Storage, lane => RunInLane(lane, work));
+
     // The losses are checked when the lane is returned, because a check in each step would wait for the GPU.
-    private T UseLane<T>(Vector like, Func<GraphLane, T> work) => _lane is not null ? work(_lane) : pool.Use((WorkerStorage)like.Storage, lane =>
+    private T RunInLane<T>(GraphLane lane, Func<GraphLane, T> work)
     {
         _lane = lane;
         try
@@ -130,7 +133,7 @@ internal sealed class LaneNetwork(LayerGraph graph, ModelTask task, LaneSizes si
         {
             _lane = null;
         }
-    });
+    }
 
     // A failure, such as a message that is not finite, may only be the consequence of a loss that is not.
     private T RunOrExplain<T>(GraphLane lane, Func<GraphLane, T> work)

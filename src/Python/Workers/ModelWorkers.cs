@@ -75,7 +75,7 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
     }
 
     /// <summary>Waits for a particular process, and returns false if it has ended. An idle one is taken despite a cancellation.</summary>
-    /// <param name="isPoll">Whether waiting threads go first. Otherwise, a thread that polls would take the process again and again.</param>
+    /// <param name="isPoll">Whether waiting threads go first. Otherwise, a thread that polls would keep taking the process.</param>
     public bool TryTake(PythonProcess process, bool isPoll, CancellationToken cancellation)
     {
         lock (_gate)

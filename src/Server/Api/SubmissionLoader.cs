@@ -82,7 +82,9 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
 
         // If a submission names the plug-in of a translated module, that plug-in's worker computes the graph on a GPU.
         var experiment = Parse(files, served);
-        var lendsGpu = files.PlugIn is not null && experiment.Device is not ("auto" or "cpu") && PlugInUse.FindProgram(experiment) is not null;
+        var lendsGpu = files.PlugIn is not null
+            && experiment.Device is not ("auto" or "cpu")
+            && PlugInUse.FindProgram(experiment) is not null;
         return lendsGpu || PlugInUse.IsNeeded(experiment) ? cache.Acquire(code: null, isSubmission: true) : null;
     }
 

@@ -35,8 +35,8 @@ internal sealed record SiloResources(
     public WorkFailure DescribeFailure(Exception e) => WorkFailure.From(e, Experiments.Program);
 
     /// <summary>
-    /// Whether the vectors of a message must be downloaded from their GPU before a grain gets it. If Orleans did that while it serialised the
-    /// message, a busy GPU would block the connection to another silo.
+    /// Whether the vectors of a message must be downloaded from their GPU before a grain gets it. If Orleans did that while it
+    /// serialised the message, a busy GPU would block the connection to another silo.
     /// </summary>
     public bool MustDownload(RunSetup setup) => !setup.IsOnHost && Cluster.HasSeveralSilos;
 

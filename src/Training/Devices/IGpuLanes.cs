@@ -1,6 +1,6 @@
 namespace Starling.Training.Devices;
 
-/// <summary>The lanes in which a GPU trains several clients of a run at once. Each lane is a CUDA stream with a copy of the model.</summary>
+/// <summary>The lanes in which a GPU trains several clients of a run at once. Each is a CUDA stream with a copy of the model.</summary>
 internal interface IGpuLanes
 {
     /// <summary>The most lanes of a GPU.</summary>

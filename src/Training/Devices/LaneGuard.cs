@@ -20,7 +20,8 @@ internal enum LaneUse
 internal sealed class LaneGuard(Action<string> showNote)
 {
     private const string Note =
-        "A client gave other bits when this GPU trained it alone, so the run trains one client at a time, without CUDA graphs. This is slower.";
+        "A client gave other bits when this GPU trained it alone, so the run trains one client at a time, without CUDA graphs. "
+        + "This is slower.";
 
     [ThreadStatic]
     private static LaneUse _threadUse;

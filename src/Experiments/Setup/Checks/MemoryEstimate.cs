@@ -59,13 +59,16 @@ internal sealed record MemoryEstimate(RunSetup Setup, long ServerState, long Cli
         return setup.IsGossip ? new(setup, 0, sizes[0].Bytes + personal) : new(setup, sizes[0].Bytes, sizes[1].Bytes + personal);
     }
 
-    /// <summary>Whether so many messages of the model's size may wait outside the cache, in the heap and on the GPU that has them.</summary>
+    /// <summary>Whether so many messages of the model's size may wait outside the cache, in the heap and on their GPU.</summary>
     public static bool CanWait(RunSetup setup, int messages) =>
         messages * setup.Problem.ModelBytes <= Math.Min(MaxWaitingBytes, setup.GpuCacheBytes / 2 ?? long.MaxValue);
 
-    /// <summary>Returns how many of some threads can train at a time within the memory of this process and of its GPU, at least 1.</summary>
-    public int LimitThreads(int threads) =>
-        (int)Math.Clamp((MaxWorkingBytes - Shared) / Math.Max(PerThread, 1), 1, Math.Min(threads, Setup.Architecture.Lanes?.Limit ?? threads));
+    /// <summary>Returns how many of some threads can train at a time within the memory of this process and its GPU, at least 1.</summary>
+    public int LimitThreads(int threads)
+    {
+        var most = Math.Min(threads, Setup.Architecture.Lanes?.Limit ?? threads);
+        return (int)Math.Clamp((MaxWorkingBytes - Shared) / Math.Max(PerThread, 1), 1, most);
+    }
 
     /// <summary>What the experiment holds on a silo even while the threads work for others.</summary>
     public long EstimateResident(int threads) => Shared + (2 * LimitThreads(threads) * Network);
