@@ -43,6 +43,13 @@ class Stream:
         return SimpleNamespace(query=lambda: time.perf_counter() >= end)
 
 
+class Generator:
+    """The model draws nothing, so each method may do nothing."""
+
+    def __getattr__(self, name: str) -> Any:
+        return lambda *_: None
+
+
 def replace_gpu(replay_seconds: float) -> None:
     """Give the worker a GPU that only takes time. Every gradient is the same, so that replays pass Starling's checks."""
     import torch
@@ -60,7 +67,6 @@ def replace_gpu(replay_seconds: float) -> None:
 
     cuda: Any = torch.cuda
     Stream.current = default = Stream()
-    generator = SimpleNamespace(clone_state=lambda: None, graphsafe_get_state=lambda: None, graphsafe_set_state=lambda state: None)
     vars(cuda).update(
         Stream=Stream,
         default_stream=lambda: default,
@@ -68,7 +74,7 @@ def replace_gpu(replay_seconds: float) -> None:
         synchronize=lambda: None,
         graph_pool_handle=object,
         cudart=lambda: SimpleNamespace(cudaHostRegister=lambda *_: 0, cudaHostUnregister=lambda _: 0),
-        default_generators=[generator],
+        default_generators=[Generator()],
         get_device_name=lambda index: "Timed lanes",
         get_device_properties=lambda index: SimpleNamespace(total_memory=1 << 40),
     )
