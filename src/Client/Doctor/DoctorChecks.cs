@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Starling.Python.Gpu;
+using Starling.Python.Workers;
 using Starling.Training.Devices;
 using Starling.Training.Kernels;
 using Starling.Training.Natives;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Starling.Python.Gpu;
 using Starling.Python.Workers;
 using Starling.Training.Devices;
 

@@ -1,5 +1,5 @@
 using Starling.Algorithms.Vectors;
-using Starling.Python.Gpu;
+using Starling.Python.Workers;
 
 namespace Starling.Client.Doctor;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Starling.Python.Gpu;
+using Starling.Python.Protocol;
 
 namespace Starling.Client.Tests.Programs;
 

@@ -17,10 +17,4 @@ internal sealed record DeviceStage(Experiment Experiment, ComputeTarget Target, 
             placed = placed with { PlugInRun = new() };
         return new(PlugInChecks.StartRun(placed), target, note is null ? [] : [note]);
     }
-
-    /// <summary>Returns the stage with a thread for each lane of the model, unless the experiment sets their number.</summary>
-    public static ModelStage AddLanes(ModelStage model, Experiment requested) =>
-        requested.Parallelism is null && model.Architecture.Lanes is { } lanes
-            ? model with { Experiment = model.Experiment with { Parallelism = Math.Min(lanes.Limit, IGpuLanes.Default) } }
-            : model;
 }

@@ -1,7 +1,7 @@
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Networks;
 
 /// <summary>The copies of a run's layer graph on its GPU. There is one for each thread that computes at the same time.</summary>
-internal sealed class LanePool : IGpuLanes
+internal sealed class LanePool : ILanePool
 {
     private readonly Lock _lock = new();
     private readonly Stack<GraphLane> _idle = [];
@@ -53,7 +53,6 @@ internal sealed class LanePool : IGpuLanes
         return result;
     }
 
-    /// <summary>Gives later loads of the model half of the lanes that it has used, or returns false if that was only one.</summary>
     public bool TryHalve()
     {
         var half = Volatile.Read(ref _mostBorrowed) / 2;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Starling.Training.Graphs;
 using MemoryMarshal = System.Runtime.InteropServices.MemoryMarshal;
 
-namespace Starling.Python.Models;
+namespace Starling.Python.Networks;
 
 /// <summary>Layer graphs on the GPUs of Python workers: built-in models, and translated modules and tasks.</summary>
 internal static class PythonGraphModel

@@ -1,6 +1,6 @@
 using Starling.Training.Graphs;
 
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Networks;
 
 /// <summary>How many samples a lane computes at a time, and the memory for that. Results depend on it, so no GPU changes it.</summary>
 /// <param name="Capacity">The samples of an evaluation or a gradient, unless they affect each other.</param>

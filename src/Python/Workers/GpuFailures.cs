@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Workers;
 
 /// <summary>
 /// Decides what each experiment is told when the worker that has its vectors ends. The experiment that caused it fails, or it would be

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Workers;
 
 /// <summary>
 /// Sends the queue of a GPU to its worker, and lets threads wait for their lanes. One of the waiting threads sends the operations of all of

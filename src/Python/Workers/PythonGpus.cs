@@ -1,4 +1,4 @@
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Workers;
 
 /// <summary>The GPUs as the workers' PyTorch sees them. The engine's own libtorch need not support CUDA.</summary>
 /// <param name="workers">Lends the process of each GPU.</param>

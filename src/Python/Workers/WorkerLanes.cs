@@ -1,11 +1,11 @@
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Workers;
 
 /// <summary>Shares out the lanes of one worker among the layer graphs of its experiments. Thread-safe.</summary>
 internal sealed class WorkerLanes
 {
     private readonly Lock _lock = new();
     private readonly int[] _users = new int[GpuQueue.Lanes];
-    private readonly Dictionary<CancellationToken, LanePool> _pools = [];
+    private readonly Dictionary<CancellationToken, ILanePool> _pools = [];
 
     /// <summary>Returns a lane other than the main one that has the fewest graphs, and counts one more.</summary>
     public int Claim()
@@ -25,7 +25,7 @@ internal sealed class WorkerLanes
     }
 
     /// <summary>Returns the pool with which an experiment has trained last, or null.</summary>
-    public LanePool? FindPool(CancellationToken experiment)
+    public ILanePool? FindPool(CancellationToken experiment)
     {
         lock (_lock)
             return _pools.GetValueOrDefault(experiment);
@@ -36,9 +36,9 @@ internal sealed class WorkerLanes
     /// a worker one after another.
     /// </summary>
     /// <returns>Whether it has replaced another pool.</returns>
-    public bool Activate(LanePool pool, CancellationToken experiment)
+    public bool Activate(ILanePool pool, CancellationToken experiment)
     {
-        LanePool? previous;
+        ILanePool? previous;
         lock (_lock)
         {
             previous = _pools.GetValueOrDefault(experiment);
@@ -55,9 +55,16 @@ internal sealed class WorkerLanes
 
     private void Forget(CancellationToken experiment)
     {
-        LanePool? pool;
+        ILanePool? pool;
         lock (_lock)
             _pools.Remove(experiment, out pool);
         pool?.Release();
     }
+}
+
+/// <summary>The lanes of one run, as their worker sees them.</summary>
+internal interface ILanePool : IGpuLanes
+{
+    /// <summary>Gives later loads of the model half of the lanes that it has used, or returns false if that was only one.</summary>
+    bool TryHalve();
 }

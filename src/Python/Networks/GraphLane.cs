@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Networks;
 
 /// <summary>
 /// A copy of a layer graph on a GPU (graph_lane.py). A gradient is only queued: its batch goes to pinned memory, from which the GPU fetches

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Workers;
 
 /// <summary>Copies numbers between the host and the GPU of a worker. Thread-safe.</summary>
 internal sealed class GpuTransfers(GpuLink link) : IDisposable

@@ -1,4 +1,4 @@
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Protocol;
 
 /// <summary>
 /// The operations that a GPU's worker has not been sent yet. Each runs in a lane, which is a CUDA stream. The queue makes a lane wait

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Protocol;
 
 /// <summary>Writes operations as the JSON that operation_queue.py reads.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "A JSON writer over an array holds no resource.")]

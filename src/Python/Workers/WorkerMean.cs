@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Starling.Python.Gpu;
+namespace Starling.Python.Workers;
 
 /// <summary>A mean on a worker's GPU. It has the bits of a <see cref="HostMean"/>, but distances are summed in another order.</summary>
 /// <param name="like">A vector of the run.</param>
