@@ -41,7 +41,7 @@ public class DeviceVectorTests
     [InlineData("onebit_adam", 1)]
     [InlineData("econtrol", 1)]
     [InlineData("ef21_sgdm", 1)]
-    public void Local_WithVectorsInTensors_CopiesToTheHostOnlyWhatItsMessageHolds(string algorithm, int vectors)
+    public void Local_WithVectorsInTensors_CopiesItsMessageToTheHostOnlyWhenThatIsRead(string algorithm, int vectors)
     {
         var setup = ExperimentSetup.Load(Digits.Of(algorithm), TestDevice.Tensors);
         var runtime = setup.Federated;
@@ -56,7 +56,11 @@ public class DeviceVectorTests
         // The fingerprint reads the client's next state, too.
         if (reply.Row is { } next)
             runtime.Rows.Digest(next);
-        Assert.Equal(vectors, after - before - (TorchStorage.HostCopies - after));
+        Assert.Equal(after - before, TorchStorage.HostCopies - after);
+
+        before = TorchStorage.HostCopies;
+        reply.Message.Download();
+        Assert.Equal(vectors, TorchStorage.HostCopies - before);
     }
 
     [Fact]
