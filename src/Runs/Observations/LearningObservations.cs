@@ -42,16 +42,15 @@ internal static class LearningObservations
     /// <summary>The training loss has left its minimum and keeps growing, although it has not exploded.</summary>
     public static Observation LossRises { get; } = new("loss_rises", run =>
     {
-        if (run.HasPersonalPart || Trend.FromRecords(run.Records, r => r.TrainLoss) is not { EarlyLowest: > 0 } loss)
+        if (run.HasPersonalPart || RisingLoss.Find(run.Records) is not { Lowest: > 0 } loss)
             return null;
 
         // A loss that has converged to almost 0 can double by rounding.
-        var notable = new[] { Rise * loss.EarlyLowest, NotableLoss * loss.First, loss.Chance }.Max();
-        var isSteady = loss.Last > loss.Before && loss.Before > loss.Middle;
-        if (!isSteady || loss.Last - loss.EarlyLowest < notable || Exploded.In(run) is not null)
+        var notable = new[] { Rise * loss.Lowest, NotableLoss * loss.First, loss.Chance }.Max();
+        if (loss.Last - loss.Lowest < notable || Exploded.In(run) is not null)
             return null;
         var advice = run.Experiment.Attack is null ? AdviseOnGrowth(run) : Better(run.Experiment);
-        return $"The training loss has risen from {Number(loss.EarlyLowest)} to {Number(loss.Last)} and is still rising. {advice}";
+        return $"The training loss has risen from {Number(loss.Lowest)} to {Number(loss.Last)} and is still rising. {advice}";
     });
 
     /// <summary>The final model is no better than a constant answer.</summary>

@@ -134,6 +134,22 @@ public sealed class ObservationTests
     [Fact]
     public void OfARunThatHasLearnedWhatItCan_NothingIsSaid() => Assert.Empty(Observation.Collect(Run(_ => _round)));
 
+    [Theory]
+    [InlineData(true, 0.5, 0.3, 0.9, 1.4, 2.3)]
+    [InlineData(true, 0.3, 2.3)]
+    [InlineData(false, 0.5, 0.3, 0.9, 2.4, 2.3)]
+    [InlineData(false, 0.5, 0.3, 0.35, 0.4, 0.44)]
+    [InlineData(false, 2.3)]
+    public void ARisingLoss_IsReported_HoweverSeldomItIsEvaluated(bool isReported, params double[] losses)
+    {
+        var every = 100 / losses.Length;
+        var run = Run(t => t % every == 0 ? _round with { TrainLoss = losses[(t / every) - 1] } : _round.WithoutEvaluation());
+
+        var sentence = LearningObservations.LossRises.In(run);
+
+        Assert.Equal(isReported ? "The training loss has risen from 0.3 to 2.3" : null, sentence?.Split(" and ")[0]);
+    }
+
     [Fact]
     public void OfARunWithoutRounds_NothingIsSaid() => Assert.Empty(Observation.Collect(Run(_ => _round) with { Records = [] }));
 
