@@ -18,7 +18,7 @@ internal sealed class RunReport(
         var folder = new RunFolder(Path.GetFullPath(directory));
         var manifest = Manifest.ReadComplete(folder);
         var views = RunViews.Read(folder) ?? throw RunFolder.Lacking(folder.Views);
-        var experiment = RunProgram.Read(folder, "report", catalogue);
+        var experiment = RunProgram.Read(folder, catalogue);
         var records = MetricsCsv.Read(folder.Metrics);
         if (ScrambledAccuracies.TryHide(folder, views, File.ReadAllText(folder.Experiment), () => records) is { } reduced)
         {

@@ -64,8 +64,8 @@ public static class Runner
     /// <summary>Compares runs, as <c>starling compare</c> does. Call <c>ToString()</c> on the result to get the table.</summary>
     /// <param name="runs">The runs, at least one.</param>
     /// <param name="target">
-    /// The target test accuracy for counting rounds and bytes, above 0 and at most 1; null uses the highest whole percentage that every run
-    /// reached.
+    /// The value of the measure until which rounds and bytes are counted: an accuracy above 0 and at most 1, or a loss above 0. Null uses
+    /// the rounded result of the first experiment.
     /// </param>
     public static RunComparison Compare(IEnumerable<Run> runs, double? target = null) =>
         RunComparison.Load([.. runs.Select(run => run.Folder)], target);

@@ -23,8 +23,9 @@ public sealed class CompareTests : IDisposable
             "compare", await RunAsync("algorithm.name=fedavg"), await RunAsync("algorithm.name=scaffold"), "--out", In("figures"));
 
         Assert.Equal(ExitCode.Done, code);
-        Assert.Matches(@"small fedavg +3 .* 62\.40 kB", output);
-        Assert.Matches(@"small scaffold +3 .* 124\.80 kB", output);
+        Assert.Matches(@"\nfedavg .* ×1\.0 +×1\.0\nscaffold .* ×2\.0 +×1\.0\n", output);
+        Assert.Matches(@"<td>small fedavg</td>.*<td>62\.40.+kB</td>", File.ReadAllText(In("figures/comparison.html")));
+        Assert.Matches(@"<td>small scaffold</td>.*<td>124\.80.+kB</td>", File.ReadAllText(In("figures/comparison.html")));
         Assert.Equal(["comparison.html", "comparison.svg"], Directory.GetFiles(In("figures")).Select(Path.GetFileName).Order());
     }
 

@@ -250,10 +250,10 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.StartsWith("agrees: training losses match within 0.1 %. Other kernels", (await Captured.RunAsync("verify", old)).Out, StringComparison.Ordinal);
         Assert.StartsWith("identical", (await Captured.RunAsync("verify", later)).Out, StringComparison.Ordinal);
 
-        var (code, table, _) = await Captured.RunAsync("compare", old, later, "--out", _folder["figures"]);
+        var (code, lines, _) = await Captured.RunAsync("compare", old, later, "--json", "--out", _folder["figures"]);
         Assert.Equal(ExitCode.Done, code);
-        Assert.Matches(@"fedau rounds 300 +300 +95\.82 % +97\.21 %", table);
-        Assert.Matches(@"fedau rounds 100 +100 +91\.09 % +94\.99 %", table);
+        Assert.Matches(@"""rounds"":300,.*""test_accuracy"":0\.9582\d*,""best_test_accuracy"":0\.9721", lines);
+        Assert.Matches(@"""rounds"":100,.*""test_accuracy"":0\.9108\d*,""best_test_accuracy"":0\.9498", lines);
 
         // The first version left no views.json; to resume its run makes it.
         Assert.Contains($"`starling resume {old}` regenerates it", (await Captured.RunAsync("report", old)).Error, StringComparison.Ordinal);

@@ -30,10 +30,10 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Assert.Contains("identical", Run("verify", "mine.cs", directory).Output, StringComparison.Ordinal);
         foreach (var command in (string[])["verify", "resume", "report"])
             Refused(Run(command, directory), $"this run used the plug-in mine.cs; use `starling {command} mine.cs {directory}`");
-        Assert.Contains("pass their plug-in: starling compare mine.cs ", Run("compare", directory).Output, StringComparison.Ordinal);
+        Assert.Contains("curves: ", Run("compare", directory).Output, StringComparison.Ordinal);
         Refused(Run("submit", "mine.yaml"), "run `starling submit mine.cs mine.yaml`");
         _folder.Write("other.cs", File.ReadAllText(In("mine.cs")).Replace("\"mine\"", "\"other\"", StringComparison.Ordinal));
-        Refused(Run("compare", "other.cs", directory), "copy the definitions of mine.cs into other.cs");
+        Refused(Run("report", "other.cs", directory), "copy the definitions of mine.cs into other.cs");
         Assert.Contains("Largest norm of an update.", Run("algorithms", "mine.cs", "mine").Output, StringComparison.Ordinal);
         Assert.Equal(0, Run("algorithms", "mine.cs", "--pages", "pages").Code);
         Assert.True(File.Exists(In("pages/algorithms/mine.md")));

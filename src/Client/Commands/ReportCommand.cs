@@ -38,7 +38,7 @@ internal sealed class ReportCommand(Terminal terminal, Catalogue catalogue)
         var path = Path.GetFullPath(parsed.GetValue(_out)!);
         InputGuard.For(catalogue).With(directories).Check("--out", path);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        RunComparison.Load(directories, target: null, catalogue, "report").WriteHtml(path);
+        RunComparison.Load(directories).WriteHtml(path);
         return path;
     }
 

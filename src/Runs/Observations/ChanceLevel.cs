@@ -10,7 +10,6 @@ namespace Starling.Runs.Observations;
 /// <param name="remedy">The result of <see cref="FindRemedy"/>.</param>
 internal sealed class ChanceLevel(double? chance, int rounds, string? remedy = null)
 {
-    /// <summary>Studies recognise the observation by these words, also in stored manifests, so they must not change.</summary>
     public const string Finding = "no better than always predicting the most frequent class";
 
     // A slow start is normal, so a warning needs a tenth of the run, within these limits, and at least a twentieth.

@@ -103,6 +103,8 @@ class Curves {
     if (this.place.hidden)
       return;
     this.shown = this.chartsOf(list.map(run => curves.get(run.id)), this.isDifference && groups);
+    for (const { figure, kind } of this.shown)
+      figure.classList.toggle("result", kind.name !== "test_accuracy" && list.some(run => run.measure === kind.name));
     this.place.classList.toggle("crowded", entries.length > COLOURS);
     const outer = this.shown[0]?.figure.clientWidth;
     const visible = entries.filter(({ id }) => !hidden.has(id));

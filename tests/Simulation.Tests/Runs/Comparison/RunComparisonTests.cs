@@ -12,15 +12,18 @@ public sealed class RunComparisonTests : IDisposable
         var directory = Run("fedavg");
         Write(directory, Row(1, 2.0, 0.5, 100, 10), Row(2, null, null, 100, 10), Row(3, 1.5, 0.9, 100, 30), Row(4, 1.75, 0.8, 200, 40));
         var comparison = RunComparison.Load([directory], target: 0.85);
-        Assert.Equal(new("digits", 4, 0.8, 0.9, 1.75, 590, 3, 350, null) { LastRoundBelow = 1 }, Assert.Single(comparison.Rows));
+        var row = Assert.Single(comparison.Rows);
+        Assert.Equal((0.8, 0.8, 0.9), (row.Result, row.FindLast(Measure.Accuracy), row.FindBest(Measure.Accuracy)));
+        Assert.Equal(("digits", 1.75, 590L), (row.Label, row.FindLast(Measure.TrainLoss), row.Bytes));
+        Assert.Equal((3, 1, 350L, null), (row.RoundsToTarget, row.LastRoundBelow, row.BytesToTarget, row.SecondsToTarget));
     }
 
     [Fact]
-    public void Target_IsByDefaultTheAccuracyThatAllRunsReached()
+    public void Target_IsByDefaultTheRoundedResultOfTheBaseline()
     {
         var (one, two) = (Run("fedavg"), Run("scaffold"));
-        Write(one, Row(1, 1, 0.957, 8, 8));
-        Write(two, Row(1, 1, 0.5, 1, 2), Row(2, 1, 0.934, 4, 8));
+        Write(one, Row(1, 1, 0.937, 8, 8));
+        Write(two, Row(1, 1, 0.5, 1, 2), Row(2, 1, 0.984, 4, 8));
         var comparison = RunComparison.Load([one, two]);
         Assert.Equal(0.93, comparison.Target);
         Assert.Equal([(1, 16L), (2, 15L)], comparison.Rows.Select(row => (row.RoundsToTarget!.Value, row.BytesToTarget!.Value)));
@@ -34,8 +37,8 @@ public sealed class RunComparisonTests : IDisposable
         Write(directory, Row(1, 1, 0.5, 8, 8));
         var comparison = RunComparison.Load([directory], target: 0.99);
         Assert.Null(Assert.Single(comparison.Rows).RoundsToTarget);
-        Assert.Equal(["digits", "1", "50.00 %", "50.00 %", "1", "16 B", "–", "–"], Assert.Single(comparison.Table));
-        Assert.Equal(8, comparison.Columns.Count);
+        Assert.Equal(["digits", "1", "50.0 %", "50.0 %", "50.0 %", "1", "16 B", "–", "–"], Assert.Single(comparison.Table));
+        Assert.Equal(9, comparison.Columns.Count);
     }
 
     [Fact]
@@ -46,7 +49,7 @@ public sealed class RunComparisonTests : IDisposable
         Write(rarely, Row(1, 1, 0.5, 8, 8), Row(2, null, null, 8, 8), Row(3, 1, 0.95, 8, 8));
         var comparison = RunComparison.Load([often, rarely], target: 0.9);
 
-        Assert.Equal([("2", "32 B"), ("≤ 3", "≤ 48 B")], comparison.Table.Select(row => (row[6], row[7])));
+        Assert.Equal([("2", "32 B"), ("≤ 3", "≤ 48 B")], comparison.Table.Select(row => (row[7], row[8])));
         Assert.StartsWith("≤ marks an upper bound", comparison.Note);
         Assert.Null(RunComparison.Load([often], target: 0.9).Note);
     }

@@ -17,9 +17,9 @@ public sealed class SiteCoverageTests : IDisposable
         var run = CreateRun(hasTestSet);
         var curves = RunCurves.From(CreateRecords(hasTestSet), isDecentralised: false);
 
-        var row = ComparisonRow.FromRun("a", run, Measure.Accuracy, target: 0.7);
+        var row = new ComparisonRow("a", run, Measure.Accuracy, Target: 0.7, Result: null);
 
-        Assert.Equal((best, round), (row.BestAccuracy, row.RoundsToTarget));
+        Assert.Equal((best, round), (row.FindBest(Measure.Accuracy), row.RoundsToTarget));
         Assert.Equal(best, ListedRun.From("id", "folder", "complete", run.ExperimentText, curves).Best);
         Assert.Equal(best, SiteRounds.SelectComplete(CreateRecords(hasTestSet)).Max(record => record.TestAccuracy));
         Assert.Equal(best, Compare(run, new() { Result = RunResultKind.Best }).Mean);
