@@ -104,7 +104,7 @@ public sealed class PageTruthTests : IDisposable
         {
             await browser.ResizeAsync(width, height);
             await browser.WaitAsync($"""
-                document.documentElement.scrollWidth === {width} && ['.tiles b', '#title .state', '#title a', '#runs .complete', '.u-over']
+                document.documentElement.scrollWidth === {width} && ['.tiles b', '#title .state', '#title a', '#runs .complete', '.result .u-over']
                   .map(one => document.querySelector(one).getBoundingClientRect())
                   .every(box => box.height > 0 && box.bottom <= {height} && box.right <= {width})
                 """);
