@@ -42,7 +42,7 @@ CASES = {
     # The engine reads and averages BatchNorm's statistics on the host.
     "normed": (MODELS["module"], 7),
     "normed-ring": ({**MODELS["module"], **ALGORITHMS["dfedsam"]}, 30),
-    "complete": ({**COMPLETE, "data": {"source": "digits", "train_samples": 256, "test_fraction": 0.02, "clients": 64}, "rounds": 3}, 5),
+    "complete": ({**COMPLETE, "data": {"source": "digits", "train_samples": 256, "test_fraction": 0.02, "clients": 64}}, 5),
 }
 
 
@@ -61,7 +61,7 @@ def rounds(tmp_path_factory):
     return increases
 
 
-# Some rounds also write a checkpoint or interim results.
+# The first round also writes a checkpoint, and on a slow machine a later one writes interim results.
 @pytest.mark.parametrize("name", CASES)
 def test_no_vector_of_the_model_crosses_the_bus_and_round_trips_are_few(rounds, name):
     keys, most = CASES[name]
