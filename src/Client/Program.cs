@@ -1,10 +1,12 @@
+using Starling;
+
 StartupProfile.Start(args);
 BundledOpenSsl.LoadIfNeeded();
 Screen.DisableEscapesInNotebook();
 try
 {
     return ProgramFile.Named(args) is { } program
-        ? program.Run(args, Console.Error)
+        ? program.Run(args, Console.Error, StarlingTool.RunAsync)
         : await CommandLine.RunAsync(args, Terminal.OfProcess());
 }
 catch (StarlingException failure)

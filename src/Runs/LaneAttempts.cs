@@ -38,7 +38,12 @@ internal static class LaneAttempts
         var loaded = ExperimentSetup.Load(setup.Requested!);
         return loaded with
         {
-            Experiment = loaded.Experiment with { MaxMemory = before.MaxMemory, KeepsFloat64Metrics = before.KeepsFloat64Metrics },
+            Experiment = loaded.Experiment with
+            {
+                MaxMemory = before.MaxMemory,
+                KeepsFloat64Metrics = before.KeepsFloat64Metrics,
+                KeepsAveragedMetrics = before.KeepsAveragedMetrics,
+            },
             File = setup.File,
             TargetEpsilon = setup.TargetEpsilon,
             Resumed = setup.Resumed,

@@ -8,22 +8,29 @@ public sealed class FolderTests
     private static readonly Dictionary<string, int> _mutualPairs = new()
     {
         ["Algorithms"] = 17,
-        ["Client"] = 5,
         ["Experiments"] = 4,
-        ["Runs"] = 6,
         ["Timing"] = 1,
         ["Training"] = 7,
     };
 
     public static TheoryData<string> Projects => [.. Repository.Projects];
 
-    // The files of the parent itself come last.
+    // The files of the parent itself come last, unless a dot stands for them.
     public static TheoryData<string, string> Layers => new()
     {
         { "src/Files", "Storage Inputs Images Npz Pickles Tensors Tables Parquet Datasets Partitions" },
         { "src/Python", "Definitions Protocol Workers Components Sources Networks NativeBackend Models Algorithms" },
         { "src/Rounds", "Metrics Checkpoints States Threads Timing Models Communication Selection Executors Engines Journal Evaluation" },
-        { "src/Runs/Studies", "Statistics Records Comparisons Tuning Notes Figures Tables Supplement Verification Execution" },
+        {
+            "src/Runs",
+            "Formatting Drawings Statistics Keys Scores Planning Charts Timelines History Views Observations Best Exports Reuse "
+                + "Studies/Records Studies/Comparisons Studies/Tuning Studies/Notes Studies/Figures Studies/Tables Page Results . "
+                + "Studies/Supplement Studies/Verification Studies/Execution Studies/Loading Comparison Advice Checks Library"
+        },
+        {
+            "src/Client",
+            "Errors Terminals Templates Programs Display Reference Help Notices Remote Doctor Library Commands Commands/Remote"
+        },
     };
 
     [Fact]
@@ -39,7 +46,7 @@ public sealed class FolderTests
     [MemberData(nameof(Layers))]
     public void LayeredFolders_UseOnlyThoseBeforeThem(string parent, string names)
     {
-        List<string> order = [.. names.Split(' ').Select(name => $"{parent}/{name}"), parent];
+        List<string> order = [.. ListFolders(parent, names), parent];
         var uses = UsesIn(parent.Split('/')[1]).Where(use => order.Contains(use.From) && order.Contains(use.To)).ToArray();
 
         Assert.NotEmpty(uses);
@@ -52,7 +59,7 @@ public sealed class FolderTests
     {
         var counts = Repository.Below(parent, ".cs").CountBy(file => file.Folder).ToDictionary();
 
-        Assert.Equal(names.Split(' ').Select(name => $"{parent}/{name}").Order(), counts.Keys.Except([parent]).Order());
+        Assert.Equal(ListFolders(parent, names).Except([parent]).Order(), counts.Keys.Except([parent]).Order());
         Assert.DoesNotContain(counts, folder => folder.Value > 25);
     }
 
@@ -85,6 +92,9 @@ public sealed class FolderTests
         Assert.Equal(cycle, FolderGraph.InCycles([.. cycle, new("c", "d", "C", "D")]));
         Assert.Empty(FolderGraph.MutualPairs(cycle));
     }
+
+    private static IEnumerable<string> ListFolders(string parent, string names) =>
+        names.Split(' ').Select(name => name == "." ? parent : $"{parent}/{name}");
 
     private static IReadOnlyList<FolderUse> UsesIn(string project) =>
         FolderGraph.Uses(Repository.LocateAssembly(project), Repository.Below($"src/{project}", ".cs"));

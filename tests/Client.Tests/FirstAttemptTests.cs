@@ -47,9 +47,10 @@ public sealed class FirstAttemptTests : IDisposable
     public async Task TheSummary_HasEachNoteOnce_AndNamesTheDirectory()
     {
         var (_, output, _) = await Captured.RunAsync(
-            "run", SourceTree.Path("examples/quickstart.yaml"), "--set", "algorithm.name=dfedsam", "--set", "topology.kind=ring", "--out", _folder.Path);
+            "run", SourceTree.Path("examples/quickstart.yaml"), "--set", "algorithm.name=dfedsam", "--set", "topology.kind=ring",
+            "--set", "rounds=20", "--out", _folder.Path);
 
-        var summary = output.Split("round 30/30")[1].Split('\n');
+        var summary = output.Split("round 20/20")[1].Split('\n');
         Assert.Single(summary, line => line.Contains("of the edges are active"));
         Assert.Contains(_folder.Path, summary.Single(line => line.Contains("starling resume")));
     }

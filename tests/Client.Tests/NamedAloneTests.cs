@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using Starling.Client.Reference;
 using Starling.Rounds.Engines;
 using Starling.Rounds.Evaluation;
 using Starling.Rounds.Threads;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Starling.Client.Templates;
 
 namespace Starling.Client.Tests;
 

@@ -1,3 +1,5 @@
+using Starling.Runs.Page;
+
 namespace Starling.Client.Tests;
 
 /// <summary>The dashboard's views of graph sequences and hierarchies.</summary>
@@ -141,7 +143,7 @@ public sealed class PageTopologyTests : IDisposable
     {
         var run = await RunAsync("topology: { kind: ring }\nevaluation: { per_client: true }", "dfedavg");
         var views = Starling.Runs.Views.RunViews.Read(run)!;
-        (views with { ClientTable = null, Graph = views.Graph! with { Accuracies = null } }).Write(run);
+        ViewsJson.Write(run, views with { ClientTable = null, Graph = views.Graph! with { Accuracies = null } });
         await Captured.RunAsync("report", run.Path);
         await using var browser = await OpenReportAsync(run);
 

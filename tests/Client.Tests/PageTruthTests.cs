@@ -190,7 +190,7 @@ public sealed class PageTruthTests : IDisposable
     }
 
     private static ArmRow Compare(IEnumerable<RunFolder> runs) =>
-        new ArmComparison(Arm.GroupRuns([.. runs.Select(run => StudyRun.Read(run.Path))], out _), new()).Rows.Single();
+        new ArmComparison(Arm.GroupRuns([.. runs.Select(run => ScoredRun.Read(run.Path))], out _), new()).Rows.Single();
 
     private static Task<JsonNode?> SelectAsync(Browser browser, string name) => browser.EvaluateAsync($"""
         document.getElementById('clear').click();

@@ -44,7 +44,7 @@ class Progress(_Display):
         super().__init__(on_round)
         self.directory = ""
         self._plan: Dict[str, Any] = {}
-        self._accuracy = ""
+        self._score = ""
 
     def show(self, line: str) -> None:
         """Handle one line of the engine's output."""
@@ -55,8 +55,7 @@ class Progress(_Display):
             for note in event.get("notes", []):
                 STATUS.write_above(f"{note}\n")
         elif kind == "round":
-            if isinstance(event.get("test_accuracy"), (int, float)):
-                self._accuracy = f", accuracy {100 * event['test_accuracy']:5.1f} %"
+            self._take_score(self._plan.get("measure"), event)
             if self._is_due():
                 self._draw_round(event["round"])
             if self._on_round is not None:
@@ -66,11 +65,18 @@ class Progress(_Display):
             for finding in event.get("findings", []):
                 if finding["severity"] != "advice" and finding["text"] not in self._plan.get("notes", []):
                     STATUS.write_above(f"{finding['text']}\n")
+            self._take_score(event.get("measure"), event)
             if self._is_watched:
                 self._draw_round(event["rounds"])
 
+    def _take_score(self, measure: Optional[str], event: Mapping[str, Any]) -> None:
+        if measure is None or not isinstance(value := event.get(measure), (int, float)):
+            return
+        title = "accuracy" if measure == "test_accuracy" else measure.replace("_", " ")
+        self._score = f", {title} {100 * value:5.1f} %" if measure.endswith("accuracy") else f", {title} {value:.4g}"
+
     def _draw_round(self, done: int) -> None:
-        self._draw(done / self._plan["rounds"], f"{self._plan['name']}: round {done}/{self._plan['rounds']}{self._accuracy}")
+        self._draw(done / self._plan["rounds"], f"{self._plan['name']}: round {done}/{self._plan['rounds']}{self._score}")
 
 
 class StudyProgress(_Display):

@@ -12,7 +12,7 @@ import torch
 from torch import nn
 
 from .._common import project_paths, seeds, tensors
-from .._data.task_data import SET_BY_DATA, TaskData
+from .._data.task_data import TaskData
 from .._plugin.plugin_loader import Program, create_module
 from .._reflection import options
 from .._task.task_network import base_hash, create_task_module, untrained_hashes
@@ -33,7 +33,7 @@ def load(file: Path, manifest: Mapping[str, Any], kind: Any, known: Mapping[str,
         if isinstance(kind, type) and issubclass(kind, Task):
             task = options.with_attributes(kind, model["options"])
             module = _of_task(task, model, state)
-            if any(SET_BY_DATA in text for text in manifest.get("observations") or []):
+            if _is_fitted_by_data(manifest):
                 _create_datasets(task)
             return module.eval()
         seeds.seed_all(model.get("seed", 0))
@@ -63,6 +63,13 @@ def _of_task(task: Task, model: Dict[str, Any], state: Dict[str, torch.Tensor]) 
     for name, values in state.items():
         own[name].data.copy_(values)
     return module
+
+
+def _is_fitted_by_data(manifest: Mapping[str, Any]) -> bool:
+    if any(finding["topic"] == "fitted_by_data" for finding in manifest.get("findings") or []):
+        return True
+    # Before 0.6.0, only these words of the finding tell.
+    return any("which the task's `data` sets" in text for text in manifest.get("observations") or [])
 
 
 def _create_datasets(task: Task) -> None:

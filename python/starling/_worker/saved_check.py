@@ -7,7 +7,6 @@ from typing import List, Union
 from torch import Tensor, nn
 
 from .._data.references import references
-from .._data.task_data import SET_BY_DATA
 from .._model.network import Network
 from .._protocol import notes
 from .._protocol.calls import engine_call
@@ -56,7 +55,7 @@ class SavedCheck:
         notable = worker.check.variables.find_notable_changes()
         fitted = worker.check.set_by_data
         if differs.any() and fitted and set(notable) <= set(fitted):
-            notes.add(f"The model file lacks {notes.list_names(fitted)}, {SET_BY_DATA}, so run.model() calls that method.")
+            notes.report("fitted", f"The model file lacks {notes.list_names(fitted)}, which the task's `data` sets, so run.model() calls that method.")
         else:
             self._report(differs, notable or changed)
         return True

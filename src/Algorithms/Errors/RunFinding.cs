@@ -60,6 +60,7 @@ internal static class Topics
     public const string EarlierDefault = "earlier_default";
     public const string EarlierRelease = "earlier_release";
     public const string EarlierVersion = "earlier_version";
+    public const string FittedByData = "fitted_by_data";
     public const string MissedUpdates = "missed_updates";
     public const string OtherBuild = "other_build";
     public const string Overrides = "overrides";

@@ -1,3 +1,4 @@
+using Starling.Client.Reference;
 using Starling.Runs.Checks;
 
 namespace Starling.Client.Commands;

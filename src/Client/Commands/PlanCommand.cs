@@ -51,9 +51,9 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
         var seeds = parsed.GetValue(_seeds);
         var request = new StudyRequest(
             parsed.GetValue(_files)!, parsed.GetValue(_sets)!, parsed.GetValue(_tune)!, parsed.GetValue(_vary)!,
-            RunCommand.SeedsOf(seeds ?? "1"), Measure: null)
+            StudyRequest.ParseSeeds(seeds ?? "1"), Measure: null)
         {
-            TuningSeeds = RunCommand.SeedsOf(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
+            TuningSeeds = StudyRequest.ParseSeeds(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
         };
         if (seeds is null && request is { Paths.Length: 1, Tune: [], Vary: [], TuningSeeds: 1 })
             PlanRun(parsed, CheckedFile.Load("plan", request.Paths[0], request.Sets, catalogue), cancellation);

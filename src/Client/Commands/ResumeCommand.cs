@@ -39,7 +39,7 @@ internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
             throw new InputException($"--rounds: a run on a server cannot be extended; submit its file again with --set rounds={rounds}.");
         using var server = _server.Connect(parsed);
         var experiment = await server.Resume(run, cancellation);
-        return await new RemoteWatch(terminal, display, server).FollowAsync(experiment.Id, root: null, cancellation);
+        return await new RemoteWatch(display, server).FollowAsync(experiment.Id, root: null, terminal.Error, cancellation);
     }
 
     // `run --out DIR` writes DIR/NAME/ID. A study is resumed by its own command.

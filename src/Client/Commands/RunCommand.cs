@@ -3,8 +3,6 @@ namespace Starling.Client.Commands;
 /// <summary><c>starling run</c>: experiments in this process, or on a server that sends the run directories back.</summary>
 internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
 {
-    private const int MostSeeds = 1000;
-
     private readonly Argument<string[]> _files = SharedOptions.Files();
     private readonly Option<string?> _out = new("--out")
     {
@@ -100,14 +98,14 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
 
         if (parsed.GetValue(_tune) is ["-"])
         {
-            var remote = server is null ? null : new RemoteRuns(terminal, server, places: null);
+            var remote = server is null ? null : new RemoteRuns(new StudyCommand(terminal, catalogue), server, places: null);
             var search = new SearchCommand(terminal, catalogue, remote, _measure.Read(parsed));
             var trials = Path.Combine(StudyFolder(parsed), Study.TrialFolder);
             return await ReportLeftRunsAsync(search.ExecuteAsync(names[0], sets, trials, cancellation), parsed, server);
         }
 
         if (parsed.GetValue(_seeds) is { } seeds)
-            return await ReportLeftRunsAsync(StudyAsync(parsed, SeedsOf(seeds), server, cancellation), parsed, server);
+            return await ReportLeftRunsAsync(StudyAsync(parsed, StudyRequest.ParseSeeds(seeds), server, cancellation), parsed, server);
 
         // Load the data of several files before the first one runs, so that no fault of the last one appears hours later.
         var areSeveral = names.Length > 1 || ExperimentFile.ListArms(names[0], sets).Length > 1;
@@ -127,7 +125,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             var code = server is null
                 ? await new RunWatch(terminal, display).FollowAsync(watch => file.Naming(
                     () => new Simulator(TimeProvider.System).RunRead(file.Experiment with { Output = output }, watch, cancellation)))
-                : await SubmitAsync(file, server, new(terminal, display, server, hasAnswered: true), output.Directory, cancellation);
+                : await SubmitAsync(file, server, new(display, server, hasAnswered: true), output.Directory, cancellation);
             first = first == ExitCode.Done ? code : first;
             if (code is ExitCode.Interrupted or ExitCode.Unreachable)
                 return code;
@@ -150,7 +148,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             _measure.Read(parsed))
         {
             Launcher = LauncherRequest.Parse(parsed.GetValue(_launcher)),
-            TuningSeeds = SeedsOf(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
+            TuningSeeds = StudyRequest.ParseSeeds(parsed.GetValue(_tuneSeeds) ?? "1", _tuneSeeds.Name),
         };
         using var gpus = parsed.GetValue(_gpus) is { } list ? new GpuPlaces(GpuPlaces.ParseList(list), catalogue) : null;
         await using var page = parsed.GetValue(_page) ? await OpenPageAsync(folder, cancellation) : null;
@@ -175,10 +173,6 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         if (terminal.IsInteractive)
             await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-
-    public static int SeedsOf(string text, string option = "--seeds") =>
-        int.TryParse(text, CultureInfo.InvariantCulture, out var seeds) && seeds is >= 1 and <= MostSeeds ? seeds
-        : throw new InputException($"{option}: expected an integer from 1 to {MostSeeds}, got {text}.");
 
     private void Check(ParseResult parsed, bool isRemote)
     {
@@ -224,12 +218,12 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
     // These are apart from the others, so that a run in this process does not load what speaks to servers.
     private static async Task CheckAsync(IReadOnlyList<CheckedFile> files, ServerConnection server, CancellationToken cancellation)
     {
-        await CheckedFile.CompareBuildsAsync(files, server, cancellation);
+        await FileSubmission.CompareBuildsAsync(files, server, cancellation);
         if (files.Count > 1)
-            await CheckedFile.CheckAsync(files, server, cancellation);
+            await FileSubmission.CheckAsync(files, server, cancellation);
     }
 
-    private static async Task<int> SubmitAsync(
+    private async Task<int> SubmitAsync(
         CheckedFile file, ServerConnection server, RemoteWatch watch, string directory, CancellationToken cancellation) =>
-        await watch.FollowAsync((await file.SubmitAsync(server, cancellation)).Id, directory, cancellation);
+        await watch.FollowAsync((await file.SubmitAsync(server, cancellation)).Id, directory, terminal.Error, cancellation);
 }

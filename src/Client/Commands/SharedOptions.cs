@@ -1,6 +1,6 @@
 namespace Starling.Client.Commands;
 
-/// <summary>Arguments and options that several commands have, and where else their values stand.</summary>
+/// <summary>Arguments and options that several commands have.</summary>
 internal static class SharedOptions
 {
     public static Argument<string[]> Files() => new("file")
@@ -24,22 +24,4 @@ internal static class SharedOptions
         if (result.GetValueOrDefault<T>() is int value and < 0)
             result.AddError($"{option.Name}: expected an integer >= 0, got {value}.");
     });
-
-    /// <summary>The value of an environment variable; null where it is empty or not set.</summary>
-    public static string? Variable(string name) =>
-        Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? text.Trim() : null;
-
-    /// <summary>The text of a file that an option or a variable names.</summary>
-    /// <exception cref="InputException">It cannot be read.</exception>
-    public static string TextOf(string file, string namedBy)
-    {
-        try
-        {
-            return File.ReadAllText(file).Trim();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new InputException($"{namedBy}: {file} cannot be read: {e.Message}");
-        }
-    }
 }

@@ -77,6 +77,9 @@ internal sealed record PlanView(
     /// <summary>Whether there is no server.</summary>
     public bool IsDecentralised { get; init; }
 
+    /// <summary>The measure of the models that will be used, or null if it is unknown.</summary>
+    public Measure? Measure { get; init; }
+
     /// <summary>Whether the global model has a part that only the clients train.</summary>
     public bool HasPersonalPart { get; init; }
 

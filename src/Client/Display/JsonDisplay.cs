@@ -6,7 +6,17 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
     public void Started(PlanView plan)
     {
         var notes = plan.Notes.Count > 0 ? plan.Notes : null;
-        var content = new { plan.Name, plan.Algorithm, plan.Clients, plan.Parameters, plan.Rounds, plan.DoneRounds, Notes = notes };
+        var content = new
+        {
+            plan.Name,
+            plan.Algorithm,
+            plan.Clients,
+            plan.Parameters,
+            plan.Rounds,
+            plan.DoneRounds,
+            Measure = plan.Measure?.Column,
+            Notes = notes,
+        };
         Write("started", content, "notes");
     }
 
@@ -21,11 +31,15 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
 
     public void Ended(RunEnd end, RunProgress progress)
     {
+        var standing = progress.Standing;
+        var measure = standing.Measure is null ? null : standing.FindColumn(standing.Measure);
+        string?[] columns = [Measure.PersonalAccuracy.Column, Measure.NodeAccuracy.Column, measure];
         var content = new
         {
             Rounds = progress.Round,
-            TestAccuracy = progress.Accuracy,
-            BestTestAccuracy = progress.BestAccuracy,
+            Measure = measure,
+            TestAccuracy = standing.FindLast(Measure.Accuracy.Column),
+            BestTestAccuracy = standing.FindBest(Measure.Accuracy, Measure.Accuracy.Column),
             end.Directory,
             end.FinalHash,
             end.WallSeconds,
@@ -34,7 +48,8 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
             end.Privacy,
             end.Best,
             Note = end.Remark,
-            Extra = progress.ClientAccuracies.ToDictionary(one => one.Measure.Column, one => one.Value),
+            Extra = columns.OfType<string>().Distinct().Where(column => standing.FindLast(column) is not null)
+                .ToDictionary(column => column, standing.FindLast),
         };
         Write("finished", content, "privacy", "best", "note");
     }

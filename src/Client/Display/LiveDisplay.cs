@@ -63,7 +63,7 @@ internal sealed class LiveDisplay(Terminal terminal) : IRunDisplay
         var measured = progress.DescribeMetrics().Where(metric => !metric.EndsWith(NumberFormat.Missing, StringComparison.Ordinal));
         return new(
             progress.Round, progress.Plan.Rounds, [StatusLine.FormatTimeLeft(progress.Left), progress.Speed],
-            [.. measured, Sparkline.Draw(progress.Curve, CurveWidth)]);
+            [.. measured, Sparkline.Draw(progress.Standing.Curve, CurveWidth)]);
     }
 
     // A run that waits makes no progress, but the reason must still be printed.

@@ -49,6 +49,7 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
             roundsDone, setup.Notes)
         {
             IsDecentralised = experiment.IsDecentralised,
+            Measure = ScoredMeasure.Choose(setup),
             HasPersonalPart = setup.HasPersonalPart,
             EstimatedColumns = Estimates.ListColumns(setup.File.Text),
             Findings = setup.ListStoredFindings(),

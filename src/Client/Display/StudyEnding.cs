@@ -5,7 +5,7 @@ namespace Starling.Client.Display;
 /// gets the text of table.txt, then the directory, and the warnings last.
 /// </summary>
 /// <param name="warnings">The findings that are not stored in the table. They go to standard error.</param>
-internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnlyList<string> warnings)
+internal sealed class StudyEnding(Terminal terminal, StudyTable table, IReadOnlyList<string> warnings)
 {
     // The blank line above the notes, and the shell's prompt.
     private const int ReservedLines = 2;
@@ -66,16 +66,14 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
     private string RenderTable(bool isBrief)
     {
         var text = TableText.JoinParagraphs(StudyText.RenderMain(table, Width, isBrief));
-        if (table is not SweepTable { Sweep.Measure: var measure })
-            return text;
 
-        // No heading of a sweep names the metric, and the caption may have scrolled away.
-        return $"{measure.Title}{(measure.IsShare ? " in %" : "")}\n{text}";
+        // The caption may have scrolled away.
+        return table.Layout.MeasureLine is { } measure ? $"{measure}\n{text}" : text;
     }
 
     private string RenderPreface(bool isShortened)
     {
-        var others = new OtherMetrics(table.Results);
+        var others = table.OtherMetrics;
         List<string> omitted = [];
         if (isShortened)
             omitted.Add("the full table");

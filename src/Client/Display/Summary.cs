@@ -10,18 +10,7 @@ internal static class Summary
 
     public static void Write(Terminal terminal, RunEnd end, RunProgress progress)
     {
-        var taskMetrics = progress.TaskMetrics.AsEnumerable();
-        if (progress.SiteModelMetrics.Any())
-        {
-            terminal.Out.WriteLine("The sites' own models:");
-            WriteMetrics(terminal, progress.SiteModelMetrics);
-            terminal.Out.WriteLine("The global model, without the sites' personal parts:");
-            taskMetrics = taskMetrics.Where(metric => !metric.Name.StartsWith("personal_", StringComparison.Ordinal));
-        }
-
-        WriteMainTable(terminal, end, progress, [.. taskMetrics.Take(TaskMetrics)]);
-        if (!progress.OmitsGlobalModel)
-            WriteMetrics(terminal, progress.RequestedMetrics);
+        WriteResults(terminal, end, progress);
         var remark = WriteFindings(terminal, end);
         if (PrivacyRows.Guarantee(end.Privacy) is { } guarantee)
             terminal.Out.WriteLine($"privacy:       {guarantee}");
@@ -34,33 +23,64 @@ internal static class Summary
             terminal.Out.WriteLine($"note:          {remark}");
     }
 
-    private static void WriteMainTable(Terminal terminal, RunEnd end, RunProgress progress, (string Name, double Value)[] metrics)
+    // The measure comes first. If it scores other models than the global one, that model gets its own table.
+    private static void WriteResults(Terminal terminal, RunEnd end, RunProgress progress)
     {
+        var standing = progress.Standing;
+        if (standing.ScoresSiteModels)
+            terminal.Out.WriteLine("The sites' own models:");
+        else if (standing is { HasNodes: true, ScoresOwnModels: false })
+            terminal.Out.WriteLine($"The {standing.GlobalModelName}:");
         var links = progress.Cost.ListLinks(progress.Plan.IsDecentralised);
-        (string Title, string Value)[] ofGlobalModel =
-        [
-            ("accuracy", NumberFormat.Percent(progress.Accuracy)),
-            ("best", NumberFormat.Percent(progress.BestAccuracy)),
-            .. metrics.Select(metric => (metric.Name, NumberFormat.Number(metric.Value))),
-            ("train loss", NumberFormat.Number(progress.TrainLoss)),
-            ("test loss", NumberFormat.Number(progress.TestLoss)),
-        ];
-        (string Title, string Value)[] cells =
+        WriteTable(terminal,
         [
             ("rounds", $"{progress.Round}"),
-            .. progress.ClientAccuracies.Select(one => (one.Measure.Title, NumberFormat.Percent(one.Value))),
-            .. progress.OmitsGlobalModel ? [] : ofGlobalModel,
+            .. ListMeasureCells(progress),
+            .. standing.ScoresOwnModels ? [] : ListGlobalCells(standing),
             .. links.Select(link => (link.Name, NumberFormat.Bytes((long)link.Bytes.Total))),
             ("time", NumberFormat.Duration(end.WallSeconds)),
-        ];
-        Tables.Write(terminal, [.. cells.Select(cell => cell.Title)], [cells.Select(cell => cell.Value)]);
+        ]);
+        WriteMetrics(terminal, standing.ListOfOwnModels());
+        if (standing.OmitsGlobalModel)
+            return;
+        if (standing.ScoresOwnModels)
+        {
+            terminal.Out.WriteLine($"The {standing.GlobalModelName}:");
+            WriteTable(terminal, [.. ListGlobalCells(standing)]);
+        }
+
+        WriteMetrics(terminal, standing.ListRequested());
     }
 
-    private static void WriteMetrics(Terminal terminal, IEnumerable<(string Title, string Value)> metrics)
+    private static IEnumerable<(string Title, string Value)> ListMeasureCells(RunProgress progress)
     {
-        foreach (var row in metrics.Chunk(MetricsPerRow))
-            Tables.Write(terminal, [.. row.Select(metric => metric.Title)], [row.Select(metric => metric.Value)]);
+        if (progress.Standing.Measure is not { } measure)
+            yield break;
+        yield return CreateCell(measure, progress.Standing.FindLast(measure));
+        if (!Estimates.Cover(progress.Plan.EstimatedColumns, measure.Column))
+            yield return ("best", CreateCell(measure, progress.Standing.FindBest(measure)).Value);
     }
+
+    private static IEnumerable<(string Title, string Value)> ListGlobalCells(RunStanding standing) =>
+    [
+        .. standing.ListGlobalAccuracy().Select(metric => CreateCell(metric.Measure, metric.Value)),
+        .. standing.ListTaskMetrics().Take(TaskMetrics).Select(metric => (metric.Name, NumberFormat.Number(metric.Value))),
+        .. from loss in new[] { Measure.TrainLoss, Measure.TestLoss }
+           where loss != standing.Measure
+           select CreateCell(loss, standing.FindLast(loss)),
+    ];
+
+    private static (string Title, string Value) CreateCell(Measure metric, double? value) =>
+        (metric == Measure.TrainLoss ? "train loss" : metric.Title, value is { } known ? metric.FormatValue(known) : NumberFormat.Missing);
+
+    private static void WriteMetrics(Terminal terminal, IEnumerable<(Measure Measure, double Value)> metrics)
+    {
+        foreach (var row in metrics.Select(metric => CreateCell(metric.Measure, metric.Value)).Chunk(MetricsPerRow))
+            WriteTable(terminal, row);
+    }
+
+    private static void WriteTable(Terminal terminal, (string Title, string Value)[] cells) =>
+        Tables.Write(terminal, [.. cells.Select(cell => cell.Title)], [cells.Select(cell => cell.Value)]);
 
     // A server's remark repeats some findings. Returns the rest of it.
     private static string WriteFindings(Terminal terminal, RunEnd end)

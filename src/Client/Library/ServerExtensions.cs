@@ -49,9 +49,8 @@ public static class ServerExtensions
     private static async Task<string> FollowAsync(
         ServerConnection server, string id, string root, Action<RoundRecord>? each, CancellationToken cancellation)
     {
-        var silent = new Terminal(TextWriter.Null, TextWriter.Null, IsInteractive: false);
         var display = new RoundCallback(each);
-        var watch = new RemoteWatch(silent, display, server, hasAnswered: true);
+        var watch = new RemoteWatch(display, server, hasAnswered: true);
         try
         {
             return (await watch.CompleteAsync(id, root, cancellation))!;

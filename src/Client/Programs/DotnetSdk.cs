@@ -21,7 +21,7 @@ internal sealed partial record DotnetSdk(string Host, string Folder)
             yield return own;
         yield return "dotnet";
         var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        yield return Path.Combine(SharedOptions.Variable("DOTNET_ROOT") ?? Path.Combine(home, ".dotnet"), "dotnet");
+        yield return Path.Combine(ExternalValues.Variable("DOTNET_ROOT") ?? Path.Combine(home, ".dotnet"), "dotnet");
     }
 
     private static DotnetSdk? FindNewest(string host)

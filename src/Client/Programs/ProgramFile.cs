@@ -40,11 +40,11 @@ internal sealed class ProgramFile(string path)
 
     /// <summary>Builds and loads the program and calls its entry point with the other arguments.</summary>
     /// <exception cref="InputException">It does not compile, or does not call the command line.</exception>
-    public int Run(IReadOnlyList<string> args, TextWriter error)
+    public int Run(IReadOnlyList<string> args, TextWriter error, ToolEntry runTool)
     {
         string[] others = [.. args.Take(PlaceIn(args)), .. args.Skip(PlaceIn(args) + 1)];
         if (Path.GetExtension(path) == ".py")
-            return RunPython(others);
+            return RunPython(others, runTool);
         var source = new PlugInCode([new(Path.GetFileName(path), File.ReadAllBytes(path))]);
         var assembly = Path.GetExtension(path) == ".cs" ? new ProgramBuild(path).Assembly(error) : path;
         var packages = new AssemblyDependencyResolver(assembly);
@@ -71,12 +71,12 @@ internal sealed class ProgramFile(string path)
     }
 
     // Its code runs in processes of its own.
-    private int RunPython(string[] args)
+    private int RunPython(string[] args, ToolEntry runTool)
     {
         using var pool = new PlugInWorkers(path, args is ["serve", ..] ? PlugInOrigin.Server : PlugInOrigin.Command);
         var program = new PythonPlugIn(pool, CancellationToken.None);
         Running = program.Source;
-        return StarlingTool.RunAsync(args, program.AddTo).GetAwaiter().GetResult();
+        return runTool(args, program.AddTo).GetAwaiter().GetResult();
     }
 
     public static bool IsPlugIn(string argument) =>
@@ -85,3 +85,6 @@ internal sealed class ProgramFile(string path)
     // Of the commands that read an experiment, `data show` alone has two words.
     public static int PlaceIn(IReadOnlyList<string> args) => args is ["data", "show", ..] ? 2 : 1;
 }
+
+/// <summary>Runs a command with the types that a plug-in adds, as <see cref="StarlingTool.RunAsync"/> does.</summary>
+internal delegate Task<int> ToolEntry(string[] args, Func<Catalogue, Catalogue> extend);

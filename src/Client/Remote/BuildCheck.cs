@@ -18,8 +18,7 @@ internal sealed class BuildCheck(ServerConnection server, Action<string> report)
     public static BuildCheck CreateForCommand(ServerConnection server) => new(server, difference => throw new InputException(difference));
 
     /// <summary>Returns the check of a call that allows other code.</summary>
-    public static BuildCheck CreateWarning(ServerConnection server, Terminal terminal) =>
-        new(server, difference => terminal.Error.WriteLine($"warning: {difference}"));
+    public static BuildCheck CreateWarning(ServerConnection server, IStudyObserver observer) => new(server, observer.ReportWarning);
 
     /// <summary>Returns the check of a program's call, which can allow other code.</summary>
     public static BuildCheck CreateStrict(ServerConnection server) =>

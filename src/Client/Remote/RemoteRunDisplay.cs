@@ -4,7 +4,7 @@ namespace Starling.Client.Remote;
 
 /// <summary>Passes what a server reports about a run on to its study.</summary>
 internal sealed class RemoteRunDisplay(
-    IRemoteRunObserver observer, Terminal terminal, Experiment experiment, RecentNotices notices) : IRunDisplay
+    IRemoteRunObserver observer, IStudyObserver study, Experiment experiment, RecentNotices notices) : IRunDisplay
 {
     private string _silos = "";
 
@@ -29,7 +29,7 @@ internal sealed class RemoteRunDisplay(
     public void Waits(string why)
     {
         if (experiment.HasExternalClients)
-            terminal.Error.WriteLine($"{experiment.Name}: {why}");
+            study.Report($"{experiment.Name}: {why}");
         else if (Status.State == Api.State.Running)
             WriteNotice(why);
     }
@@ -47,6 +47,6 @@ internal sealed class RemoteRunDisplay(
     private void WriteNotice(string text)
     {
         if (notices.TryAdd(text))
-            terminal.Error.WriteLine($"{experiment.Name}, seed {experiment.Seed}: {text}");
+            study.Report($"{experiment.Name}, seed {experiment.Seed}: {text}");
     }
 }

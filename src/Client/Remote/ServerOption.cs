@@ -36,7 +36,7 @@ internal sealed class ServerOption(bool isAsked = true)
     /// <summary>Connects a program, with the rules and the default token of the options.</summary>
     /// <exception cref="InputException">The address is not that of a server.</exception>
     public static ServerConnection Connect(Uri server, string? token) =>
-        new(Parse(server.OriginalString), token ?? SharedOptions.Variable(TokenVariable));
+        new(Parse(server.OriginalString), token ?? ExternalValues.Variable(TokenVariable));
 
     /// <summary>Whether the server and the token come from defaults or variables, so that the next command needs no options.</summary>
     public bool IsImplied(ParseResult parsed) => parsed.GetValue(_server) is null && parsed.GetValue(_token) is null;
@@ -47,9 +47,9 @@ internal sealed class ServerOption(bool isAsked = true)
     /// <summary>The token, or null.</summary>
     /// <exception cref="InputException">The token file cannot be read.</exception>
     public string? Token(ParseResult parsed) =>
-        parsed.GetValue(_token) is { } file ? SharedOptions.TextOf(file, "--token-file") : SharedOptions.Variable(TokenVariable);
+        parsed.GetValue(_token) is { } file ? ExternalValues.TextOf(file, "--token-file") : ExternalValues.Variable(TokenVariable);
 
-    private string Text(ParseResult parsed) => parsed.GetValue(_server) ?? SharedOptions.Variable("STARLING_SERVER") ?? Usual;
+    private string Text(ParseResult parsed) => parsed.GetValue(_server) ?? ExternalValues.Variable("STARLING_SERVER") ?? Usual;
 
     private static Uri Parse(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" && address.PathAndQuery == "/"

@@ -7,7 +7,7 @@ internal static class Releases
     public const string Unknown = "unknown";
 
     /// <summary>The newest release that has "Results to repeat" in CHANGELOG.md.</summary>
-    public const string NewestWithCorrections = "0.5.0";
+    public const string NewestWithCorrections = "0.6.0";
 
     public static bool IsBefore(string version, string release) =>
         !Version.TryParse(version, out var parsed) || parsed < Version.Parse(release);

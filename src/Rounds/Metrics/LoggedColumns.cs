@@ -9,7 +9,7 @@ internal sealed class LoggedColumns(RunSetup setup)
     private static readonly string[] _otherKeys = ["event", "extra", "arm", "setting", "seed", "evaluated_clients"];
 
     // The metrics of tasks and external clients.
-    private static readonly string[] _prefixes = ["test_", "site_"];
+    private static readonly string[] _prefixes = [ColumnNames.TestPrefix, SiteRounds.Prefix];
 
     private readonly HashSet<string> _names = [];
 

@@ -16,14 +16,6 @@ internal sealed class RequestedMetrics
     private static readonly MetricColumn<SampleResults> _robustLoss = new(
         "robust_loss", "Mean loss on adversarial test examples", r => r.MeanLoss, IsShare: false);
 
-    // They are not among BuiltIn, because a plug-in may log values with these names unless they are requested.
-    private static readonly RoundColumn[] _ofLandscape =
-    [
-        new(LandscapeMetrics.GradientNorm, Unit.Number, "L2 norm of the gradient of train_loss", IsEvaluated: true),
-        new(LandscapeMetrics.Sharpness, Unit.Number, "Largest eigenvalue of the Hessian of train_loss", IsEvaluated: true),
-        new(LandscapeMetrics.Dissimilarity, Unit.Number, "Weighted variance of the clients' gradients", IsEvaluated: true),
-    ];
-
     private readonly MetricColumn<TestResults>[] _ofTest;
     private readonly IReadOnlyList<MetricColumn<ClientResults>> _ofClients;
     private readonly MetricColumn<PersonalResults>[] _personal;
@@ -44,23 +36,33 @@ internal sealed class RequestedMetrics
         ];
         Columns =
         [
-            .. _ofTest.Select(Column), .. _ofTask.Select(Column), .. _ofClients.Select(Column), .. _personal.Select(Column),
-            .. _robust.Select(Column), .. _ofLandscape.IntersectBy(experiment.ListLandscapeMetrics(), column => column.Name),
+            .. _ofTest.Select(DeclareOnTestSet), .. _ofTask.Select(Column), .. _ofClients.Select(DeclareOnClients),
+            .. _personal.Select(DeclarePersonal), .. _robust.Select(DeclareAdversarial),
+            .. OfLandscape.IntersectBy(experiment.ListLandscapeMetrics(), column => column.Name),
         ];
     }
 
     /// <summary>The columns, in the order of metrics.csv.</summary>
     public IReadOnlyList<RoundColumn> Columns { get; }
 
+    /// <summary>The columns of the built-in values of <c>evaluation.metrics</c> that score the test set.</summary>
+    public static IEnumerable<RoundColumn> OfTestSet =>
+        Catalogue.BuiltIn.Metrics.SelectMany(metric => metric.Columns).Select(DeclareOnTestSet);
+
     /// <summary>The columns of all metrics that come with Starling.</summary>
     public static IEnumerable<RoundColumn> BuiltIn =>
     [
-        .. Catalogue.BuiltIn.Metrics.SelectMany(metric => metric.Columns).Select(Column),
-        .. ClientResults.Columns(ofClasses: true).Select(Column), Column(_accuracy), Column(_robustAccuracy), Column(_robustLoss),
+        .. OfTestSet, .. ClientResults.Columns(ofClasses: true).Select(DeclareOnClients), DeclarePersonal(_accuracy),
+        DeclareAdversarial(_robustAccuracy), DeclareAdversarial(_robustLoss),
     ];
 
-    /// <summary>The names of those whose values are shares.</summary>
-    public static IEnumerable<string> Shares => BuiltIn.Where(column => column.Unit == Unit.Share).Select(column => column.Name);
+    /// <summary>These are not among <see cref="BuiltIn"/>, because a plug-in may log such names unless they are requested.</summary>
+    public static IReadOnlyList<RoundColumn> OfLandscape { get; } =
+    [
+        DeclareDerivative(LandscapeMetrics.GradientNorm, "L2 norm of the gradient of train_loss"),
+        DeclareDerivative(LandscapeMetrics.Sharpness, "Largest eigenvalue of the Hessian of train_loss"),
+        DeclareDerivative(LandscapeMetrics.Dissimilarity, "Weighted variance of the clients' gradients"),
+    ];
 
     /// <summary>The column of balanced accuracy.</summary>
     public static RoundColumn Balanced { get; } = Column(TestMetrics.BalancedAccuracy.Columns[0]);
@@ -103,8 +105,26 @@ internal sealed class RequestedMetrics
         return values.Count == 0 ? null : values;
     }
 
+    public static RoundColumn DeclareOnTestSet(MetricColumn<TestResults> column) =>
+        column == TestMetrics.Perplexity.Columns[0] ? Column(column) with { IsLoss = true } : Column(column);
+
+    private static RoundColumn DeclareOnClients(MetricColumn<ClientResults> column) =>
+        Column(column) with { Samples = ScoredSamples.ClientTraining };
+
+    private static RoundColumn DeclarePersonal(MetricColumn<PersonalResults> column) =>
+        Column(column) with { Model = ScoredModel.Personal, Samples = ScoredSamples.ClientTests };
+
+    private static RoundColumn DeclareAdversarial(MetricColumn<SampleResults> column) =>
+        Column(column) with { Samples = ScoredSamples.Adversarial };
+
+    private static RoundColumn DeclareDerivative(string name, string summary) =>
+        new(name, Unit.Number, summary, IsEvaluated: true) { Samples = ScoredSamples.Training, IsLoss = true, IsOfObjective = true };
+
     private static RoundColumn Column<T>(MetricColumn<T> column) =>
-        new(column.Name, column.IsShare ? Unit.Share : Unit.Number, column.Summary, IsEvaluated: true);
+        new(column.Name, column.IsShare ? Unit.Share : Unit.Number, column.Summary, IsEvaluated: true)
+        {
+            IsLoss = ColumnNames.Infer(column.Name).IsLoss,
+        };
 }
 
 /// <summary>Loss and accuracy on the test samples of each client, shape (M) each.</summary>

@@ -15,8 +15,11 @@ public record RoundRecord
     public static IReadOnlyList<RoundColumn> Columns { get; } =
     [
         new(nameof(Round), Unit.Count, "Round number, starting at 1"),
-        new(nameof(TrainLoss), Unit.Number, "Training loss over the simulated clients; may be estimated", IsEvaluated: true),
-        new(nameof(TestLoss), Unit.Number, "Mean loss over the test samples", IsEvaluated: true),
+        new(nameof(TrainLoss), Unit.Number, "Training loss over the simulated clients; may be estimated", IsEvaluated: true)
+        {
+            Samples = ScoredSamples.Training, IsLoss = true,
+        },
+        new(nameof(TestLoss), Unit.Number, "Mean loss over the test samples", IsEvaluated: true) { IsLoss = true },
         new(nameof(TestAccuracy), Unit.Share, "Fraction of the test samples classified correctly, 0 to 1", IsEvaluated: true),
         new(nameof(Participants), Unit.Count, "Clients or nodes that took part"),
         new(nameof(BytesUp), Unit.Bytes, "Encoded bytes of the uploads that were not discarded (decentralised: to neighbours)"),
@@ -24,8 +27,14 @@ public record RoundRecord
         new(nameof(WallSeconds), Unit.Seconds, "Wall time of the round without evaluation"),
         new(nameof(EvaluationSeconds), Unit.Seconds, "Wall time of the evaluation after the round"),
         new(nameof(SimulatedSeconds), Unit.Seconds, "Time at the end of the round: simulated with devices, or real with external clients"),
-        new(nameof(ConsensusDistance), Unit.Number, "Decentralised: mean squared distance of the nodes from their mean", IsEvaluated: true),
-        new(nameof(MeanNodeAccuracy), Unit.Share, "Decentralised: mean test accuracy of the nodes' own models, 0 to 1", IsEvaluated: true),
+        new(nameof(ConsensusDistance), Unit.Number, "Decentralised: mean squared distance of the nodes from their mean", IsEvaluated: true)
+        {
+            Samples = ScoredSamples.None,
+        },
+        new(nameof(MeanNodeAccuracy), Unit.Share, "Decentralised: mean test accuracy of the nodes' own models, 0 to 1", IsEvaluated: true)
+        {
+            Model = ScoredModel.Nodes, GlobalName = "test_accuracy",
+        },
         new(nameof(StateHash), Unit.Text, "Hash of the server's and the participants' states after the round"),
     ];
 
@@ -147,6 +156,24 @@ public sealed record RoundColumn(string Property, Unit Unit, string Summary, boo
 
     /// <summary>Computes the value after a round. If it is null, the value comes from <see cref="RoundOutcome.FindValue"/>.</summary>
     internal Func<FinishedRound, double?>? Measure { get; init; }
+
+    /// <summary>The model that an evaluation column scores.</summary>
+    internal ScoredModel Model { get; init; }
+
+    /// <summary>The samples on which it does.</summary>
+    internal ScoredSamples Samples { get; init; }
+
+    /// <summary>Whether higher values are better.</summary>
+    internal bool IsMaximised => Unit == Unit.Share;
+
+    /// <summary>Whether its unit depends on the loss function.</summary>
+    internal bool IsLoss { get; init; }
+
+    /// <summary>Whether it is computed from derivatives of the training loss.</summary>
+    internal bool IsOfObjective { get; init; }
+
+    /// <summary>For a column of the nodes, the column with the same metric of the global model.</summary>
+    internal string? GlobalName { get; init; }
 
     /// <summary>The value in a record, or null.</summary>
     public object? Of(RoundRecord record) => _property is not null ? _property.GetValue(record) : record.ExtraOf(Name);

@@ -42,6 +42,9 @@ internal sealed class ChanceLevel(double? chance, int rounds, string? remedy = n
     public static string? FindRemedy(RunSetup setup) =>
         DataObservations.FindRemedy(setup.Data.Inspection) ?? LearningObservations.AdviseOnAttack(setup.Experiment);
 
+    /// <summary>Returns the accuracy that is held against the shares of the classes: that of the model which is saved.</summary>
+    public static double? ReadAccuracy(RoundRecord record) => record.TestAccuracy;
+
     /// <summary>Whether an accuracy is not noticeably above chance level. Both are from 0 to 1.</summary>
     public static bool IsAtChance(double accuracy, double chance) => accuracy <= chance + (Margin * (1 - chance));
 
@@ -52,7 +55,7 @@ internal sealed class ChanceLevel(double? chance, int rounds, string? remedy = n
     /// <summary>Takes the next round. Returns the warning when it first applies before the last round, and otherwise null.</summary>
     public string? CheckRound(RoundRecord record)
     {
-        if (chance is not { } share || record.TestAccuracy is not { } accuracy || IsImbalanced(record, share))
+        if (chance is not { } share || ReadAccuracy(record) is not { } accuracy || IsImbalanced(record, share))
             return null;
         Warning = null;
         _evaluations = IsAtChance(accuracy, share) ? _evaluations + 1 : 0;

@@ -13,9 +13,9 @@ internal static class DataObservations
     /// <summary>One class dominates, and the model misses much of the others.</summary>
     public static Observation RareClasses { get; } = new("rare_classes", run =>
     {
-        if (!IsImbalanced(run) || run.IsRunning || run.Records[^1] is not { TestAccuracy: { } accuracy } last)
+        if (!IsImbalanced(run) || run.IsRunning || ChanceLevel.ReadAccuracy(run.Records[^1]) is not { } accuracy)
             return null;
-        var balanced = last.ExtraOf(ClassBalance.Column)!.Value;
+        var balanced = run.Records[^1].ExtraOf(ClassBalance.Column)!.Value;
         if (accuracy - balanced < Flattery && balanced > 0.5)
             return null;
         var remedy = ClassWeights.Find(run.Experiment) is null ? " To find more rare cases, set model.class_weights: balanced." : "";

@@ -54,9 +54,10 @@ internal static class LearningObservations
     });
 
     /// <summary>The final model is no better than a constant answer.</summary>
-    public static Observation NoBetterThanOneClass { get; } = new("no_better_than_one_class", run =>
+    public static Observation NoBetterThanOneClass { get; } = new(ScoredRun.ChanceTopic, run =>
     {
-        if (run is not { IsComplete: true, LargestClass: { } chance, Records: [.., { TestAccuracy: { } accuracy }] })
+        if (run is not { IsComplete: true, LargestClass: { } chance, Records: [.., var last] }
+            || ChanceLevel.ReadAccuracy(last) is not { } accuracy)
             return null;
         if (!ChanceLevel.IsAtChance(accuracy, chance) || DataObservations.IsImbalanced(run))
             return null;
@@ -97,7 +98,8 @@ internal static class LearningObservations
         var (best, last) = (records.Where(r => r.TestLoss is not null).MinBy(r => r.TestLoss)!, run.Records[^1]);
 
         // A test loss also rises where a model that still becomes more accurate is surer of its errors.
-        return (1 + NotableLoss) * last.TrainLoss < best.TrainLoss && !(last.TestAccuracy > best.TestAccuracy + Notable)
+        var isMoreAccurate = ChanceLevel.ReadAccuracy(last) > ChanceLevel.ReadAccuracy(best) + Notable;
+        return (1 + NotableLoss) * last.TrainLoss < best.TrainLoss && !isMoreAccurate
             ? $"The model overfits: since round {best.Round} the training loss has fallen from {Number(best.TrainLoss)} to "
                 + $"{Number(last.TrainLoss)}, but the test loss has risen from {Number(best.TestLoss)} to {Number(last.TestLoss)}. "
                 + "Train for fewer rounds, or set local.weight_decay."
@@ -107,20 +109,22 @@ internal static class LearningObservations
     /// <summary>The best accuracy was reached long before the end, and has fallen since.</summary>
     public static Observation HasFallen { get; } = new("has_fallen", run =>
     {
-        if (!run.IsComplete || Accuracy(run) is not { } trend || trend.EarlyHighest - trend.Last < Math.Max(Fall, trend.Chance))
+        if (!run.IsComplete || FindAccuracy(run) is not var (measure, read, trend))
             return null;
-        var (best, last) = (ListComparable(run).MaxBy(r => r.TestAccuracy)!, run.Records[^1]);
-        var fall = best.TestAccuracy - last.TestAccuracy;
+        if (trend.EarlyHighest - trend.Last < Math.Max(Fall, trend.Chance))
+            return null;
+        var (best, last) = (ListComparable(run).MaxBy(read)!, run.Records[^1]);
+        var fall = read(best) - read(last);
         if (fall < Fall || (run.TestSamples > 0 && fall * run.TestSamples < FallInSamples) || Overfits.In(run) is not null)
             return null;
-        return $"Test accuracy peaked in round {best.Round} ({Percent(best.TestAccuracy)}) and then fell to "
-            + $"{Percent(last.TestAccuracy)}. {DescribeSavedModel(run, best.Round)}";
+        return $"{measure.Heading} peaked in round {best.Round} ({Percent(read(best))}) and then fell to "
+            + $"{Percent(read(last))}. {DescribeSavedModel(run, best.Round)}";
     });
 
     /// <summary>Accuracy goes up and down from one evaluation to the next.</summary>
     public static Observation Oscillates { get; } = new("oscillates", run =>
     {
-        if (run.TestSamples < EnoughSamples || Accuracy(run)?.Changes is not { } changes)
+        if (run.TestSamples < EnoughSamples || FindAccuracy(run) is not (var measure, _, { Changes: var changes }))
             return null;
         var size = changes.Average(Math.Abs);
         var turns = changes.Zip(changes.Skip(1)).Count(pair => pair.First * pair.Second < 0);
@@ -129,7 +133,8 @@ internal static class LearningObservations
         var advice = run.Records.Any(r => r.Participants < run.Clients)
             ? "Try more participants per round, and if that does not help, a smaller local.learning_rate."
             : "Try a smaller local.learning_rate.";
-        return $"Test accuracy fluctuates by {Points(size)} percentage points on average between evaluations. {FindCause(run) ?? advice}";
+        return $"{measure.Heading} fluctuates by {Points(size)} percentage points on average between evaluations. "
+            + (FindCause(run) ?? advice);
     });
 
     /// <summary>More rounds would help.</summary>
@@ -140,15 +145,23 @@ internal static class LearningObservations
             return null;
 
         // More rounds are not the remedy for the first, and cannot improve the second.
-        if (DataObservations.WorseThanMean.In(run) is not null || run.Records[^1].TestAccuracy == 1)
+        var standing = run.FindMeasure();
+        if (DataObservations.WorseThanMean.In(run) is not null || standing.Measure is not { } measure
+            || (measure.IsShare && standing.FindLast(measure) == 1))
             return null;
-        if (Accuracy(run) is { } accuracy && accuracy.Last - accuracy.Before >= Math.Max(Notable, accuracy.Chance))
-            return Improved(run, "Test accuracy was still rising", accuracy, share => Percent(share));
-        var isTested = run.Records[^1].TestLoss is not null;
-        var records = isTested ? ListComparable(run) : run.Records;
-        return Trend.FromRecords(records, r => isTested ? r.TestLoss : r.TrainLoss) is { } loss && loss.First > loss.Last
+        if (FindAccuracy(run)?.Trend is { } accuracy && accuracy.Last - accuracy.Before >= Math.Max(Notable, accuracy.Chance))
+            return Improved(run, $"{measure.Heading} was still rising", accuracy, share => Percent(share));
+
+        // The loss of a global model says nothing about the clients' own models.
+        if (measure.IsPersonal)
+            return null;
+        var usualLoss = run.Records[^1].TestLoss is null ? Measure.TrainLoss : Measure.TestLoss;
+        var ofLoss = measure.IsLoss ? measure : usualLoss;
+        var records = ofLoss.IsOnTrainingData ? run.Records : ListComparable(run);
+        var name = ofLoss == Measure.TrainLoss ? "Training loss" : ofLoss.Heading;
+        return Trend.FromRecords(records, r => standing.Read(r, ofLoss)) is { } loss && loss.First > loss.Last
             && loss.Before - loss.Last >= new[] { Pace * (loss.First - loss.Last), Notable * loss.Last, loss.Chance }.Max()
-                ? Improved(run, $"{(isTested ? "Test" : "Training")} loss was still falling", loss, value => Number(value))
+                ? Improved(run, $"{name} was still falling", loss, value => Number(value))
                 : null;
     });
 
@@ -180,13 +193,21 @@ internal static class LearningObservations
         _ => "A different aggregation rule may withstand the attack.",
     };
 
-    private static Trend? Accuracy(ObservedRun run) => Trend.FromRecords(ListComparable(run), r => r.TestAccuracy);
+    // Null if the run's measure is a loss, or was evaluated too seldom.
+    private static (Measure Measure, Func<RoundRecord, double?> Read, Trend Trend)? FindAccuracy(ObservedRun run)
+    {
+        var standing = run.FindMeasure();
+        if (standing.Measure is not { IsShare: true } measure)
+            return null;
+        Func<RoundRecord, double?> read = record => standing.Read(record, measure);
+        return Trend.FromRecords(ListComparable(run), read) is { } trend ? (measure, read, trend) : null;
+    }
 
     // If the last evaluation lacks a site, no round says how the test metrics ended.
     private static RoundRecord[] ListComparable(ObservedRun run)
     {
         var complete = SiteRounds.SelectComplete(run.Records);
-        var last = run.Records.LastOrDefault(r => (r.TestAccuracy ?? r.TestLoss) is not null);
+        var last = run.Records.LastOrDefault(r => (ChanceLevel.ReadAccuracy(r) ?? r.TestLoss) is not null);
         return last?.Round > complete.LastOrDefault()?.Round ? [] : complete;
     }
 

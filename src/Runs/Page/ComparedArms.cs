@@ -20,6 +20,9 @@ internal sealed record ComparedArms(
     /// <summary>The metric by which they were compared; empty if there are no arms.</summary>
     public string Measure { get; init; } = "";
 
+    /// <summary>The seeds on which the arms are compared; empty if they have none in common.</summary>
+    public IReadOnlyList<string> Seeds { get; init; } = [];
+
     /// <summary>The table and figure of a sweep, which take the place of the rows; null if the experiments are not shown as one.</summary>
     public ShownSweep? Sweep { get; init; }
 
@@ -33,7 +36,7 @@ internal sealed record ComparedArms(
     /// <param name="runs">The runs, those of the baseline first.</param>
     /// <param name="view">The choices of the dashboard's menus. If one does not fit the runs, a note says so.</param>
     /// <exception cref="InputException">Nothing that all have says how good they are.</exception>
-    public static ComparedArms From(IReadOnlyList<StudyRun> runs, ComparisonView? view = null)
+    public static ComparedArms From(IReadOnlyList<ScoredRun> runs, ComparisonView? view = null)
     {
         var arms = Arm.GroupRuns(runs, out var notes);
         if (arms.Count == 0)
@@ -52,35 +55,27 @@ internal sealed record ComparedArms(
     }
 
     /// <summary>Shows a study with its own table and figure.</summary>
-    public static ComparedArms FromStudy(IStudyTable table)
+    public static ComparedArms FromStudy(StudyTable table)
     {
         var compared = FromTable(table).AddMenus([.. table.Results.Select(result => result.Arm)]);
-        return table is SweepTable ? compared : compared with { Figure = SvgDrawing.ForScreen(table.Figure(), keepsFont: true) };
+        return table.Comparison.IsSweep ? compared : compared with { Figure = SvgDrawing.ForScreen(table.Figure(), keepsFont: true) };
     }
 
-    public static ComparedArms FromTable(IStudyTable table)
+    public static ComparedArms FromTable(StudyTable table)
     {
-        return (table is SweepTable sweep ? FromSweep(sweep) : FromArms((StudyTable)table)) with
+        return (table.Comparison.IsSweep ? FromSweep(table) : FromArms(table)) with
         {
             Measure = table.Results[0].Row.Measure.Name,
             Costs = [.. ListCosts(table.Results)],
-            NamesByFolder = NameRuns(table),
+            Seeds = [.. table.Comparison.Seeds.Select(seed => $"{seed}")],
+            NamesByFolder = table.NameRuns(),
         };
-    }
-
-    /// <summary>Returns the arm and setting of each run in a table, by its directory.</summary>
-    public static Dictionary<string, string> NameRuns(IStudyTable table)
-    {
-        var names = from arm in table.Results.Select(result => result.Arm)
-                    from run in arm.Runs
-                    select (run.Folder, Name: arm.Setting.Without(arm.UnusedKeys).Qualify(arm.Name));
-        return names.DistinctBy(run => run.Folder).ToDictionary();
     }
 
     private static IEnumerable<string> ListCosts(IReadOnlyList<ArmResult> results)
     {
         var metric = results[0].Row.Measure.Metric;
-        if (results[0].Comparison.Target is not { } target || metric.TargetError(target) is not null)
+        if (results[0].Scores.Target is not { } target || metric.TargetError(target) is not null)
             return [];
         return from cost in Enum.GetValues<Budget>()
                where results.SelectMany(result => result.Arm.Runs).All(run => run.IsDiverged || run.Total(cost) is not null)
@@ -90,27 +85,34 @@ internal sealed record ComparedArms(
     private ComparedArms AddMenus(IReadOnlyList<Arm> arms)
     {
         var finished = arms.SelectMany(arm => arm.Runs).Where(run => !run.IsDiverged).ToArray();
-        var recorded = Studies.Records.Measure.BuiltIn
+        var recorded = Scores.Measure.BuiltIn
             .Where(measure => finished.Any(run => run.Evaluated.Contains(measure.Column)))
+            .Where(measure => ScoredMeasure.Choose(finished, measure) == measure)
             .Where(measure => finished.All(run => measure.IsScoredBy(run.Evaluated) || UndefinedAuc.Affects(run, measure)))
             .Select(measure => measure.Column);
         return this with { Axes = [.. SweepGrouping.AxesOf(arms)], Measures = [.. recorded] };
     }
 
-    private static ComparedArms FromSweep(SweepTable table) => new([], [], table.Notes, table.Caption)
+    private static ComparedArms FromSweep(StudyTable table)
     {
-        Sweep = new(table.ShownBlocks, table.Sweep.Baselines, table.Sweep.Baseline, SvgDrawing.ForScreen(table.Figure(), keepsFont: true)),
-    };
+        var baseline = table.Comparison.Baseline;
+        var figure = SvgDrawing.ForScreen(table.Figure(), keepsFont: true);
+        return new([], [], table.Notes, table.Caption)
+        {
+            Sweep = new(new SweepLayout(table.Comparison).ShownBlocks, baseline.Choices, baseline.Name, figure),
+        };
+    }
 
-    private static ComparedArms FromArms(StudyTable table) => new(
-        [.. table.Headings],
-        [.. table.Results.Select(result => DescribeArm(table, result))],
-        table.Notes, table.Caption);
+    private static ComparedArms FromArms(StudyTable table)
+    {
+        var layout = new ArmLayout(table.Comparison, table.DescribesTuning);
+        return new([.. layout.Headings], [.. table.Results.Select(result => DescribeArm(layout, result))], table.Notes, table.Caption);
+    }
 
-    private static ComparedArm DescribeArm(StudyTable table, ArmResult result)
+    private static ComparedArm DescribeArm(ArmLayout layout, ArmResult result)
     {
         var row = result.Row;
-        var arm = new ComparedArm(Arm.GroupOf(result.Arm.Runs[0]), table.ListShownCells(row), row.Verdict, null, null, null);
+        var arm = new ComparedArm(Arm.GroupOf(result.Arm.Runs[0]), layout.ListShownCells(row), row.Verdict, null, null, null);
         return row.Ratio is { } ratio
             ? arm with { Ratio = new(ratio.Mean, row.DrawnInterval?.Low, row.DrawnInterval?.High) }
             : arm with { Difference = row.Difference?.Mean, Low = row.ShownInterval?.Low, High = row.ShownInterval?.High };
@@ -128,13 +130,13 @@ internal sealed record ComparisonView(string? Against = null, string? Measure = 
 
     /// <summary>Compares experiments in this way.</summary>
     /// <exception cref="InputException">A choice does not fit them.</exception>
-    public IStudyTable Compare(IReadOnlyList<Arm> arms, IReadOnlyList<string> notes)
+    public StudyTable Compare(IReadOnlyList<Arm> arms, IReadOnlyList<string> notes)
     {
         var options = new ComparisonOptions { Measure = ParseMeasure() };
         Arm[] named = [.. arms.Select(arm => arm with { Name = Names?.GetValueOrDefault(arm.Runs[0].Folder) ?? arm.Name })];
         return Against is null
             ? new StudyTable(new(named.DistinctBy(arm => arm.Name).Count() == arms.Count ? named : arms, options), notes)
-            : new SweepTable(SweepGrouping.Compare(arms, [Against], options with { Baseline = Baseline }), notes);
+            : new StudyTable(SweepGrouping.Compare(arms, [Against], options with { Baseline = Baseline }), notes);
     }
 
     /// <summary>Returns the choices as options for the table of a study.</summary>
@@ -143,7 +145,7 @@ internal sealed record ComparisonView(string? Against = null, string? Measure = 
         ? new() { Measure = ParseMeasure(), Baseline = Baseline }
         : throw new InputException("against: a study is plotted against its own keys; select its runs with run=ID instead.");
 
-    private Measure? ParseMeasure() => Measure is null ? null : Studies.Records.Measure.Parse(Measure);
+    private Measure? ParseMeasure() => Measure is null ? null : Scores.Measure.Parse(Measure);
 }
 
 /// <summary>A sweep as the dashboard shows it.</summary>

@@ -7,10 +7,6 @@ namespace Starling.Runs.Page;
 /// <param name="IsProvisional">Whether none has ended, so that its numbers will change.</param>
 internal sealed record ListedRow(string Name, IReadOnlyList<string> Shown, IReadOnlyList<string> Counted, bool IsProvisional)
 {
-    /// <summary>The accuracies that have a column even if another measure is the result.</summary>
-    public static IReadOnlyList<Measure> Accuracies { get; } =
-        [Measure.Accuracy, Measure.NodeAccuracy, Measure.PersonalAccuracy, Measure.BalancedAccuracy];
-
     /// <summary>Its result, and then its other accuracies. Empty if nothing was measured.</summary>
     public IReadOnlyList<ListedResult> Results { get; init; } = [];
 
@@ -29,6 +25,23 @@ internal sealed record ListedRow(string Name, IReadOnlyList<string> Shown, IRead
         var groups = runs.Where(run => run.Experiment.Length > 0).GroupBy(run => run.Group).ToArray();
         var names = NameGroups(groups, keys);
         return groups.ToDictionary(group => group.Key, group => Summarise(names[group.Key], group));
+    }
+
+    /// <summary>Returns the row of some runs of one group. Runs that a study has replaced count only if there are no others.</summary>
+    public static ListedRow Summarise(string name, IEnumerable<ListedRun> runs)
+    {
+        var current = runs.All(run => run.IsReplaced) ? runs : runs.Where(run => !run.IsReplaced);
+        var byAge = current.OrderBy(run => run.SortKey, StringComparer.Ordinal);
+        ListedRun[] shown = [.. byAge.GroupBy(run => run.Seed).Select(same => same.LastOrDefault(run => run.HasEnded) ?? same.Last())];
+        var ended = Array.FindAll(shown, run => run.HasEnded);
+        var counted = ended.Length > 0 ? ended : shown;
+        return new(name, [.. shown.Select(run => run.Id)], [.. counted.Select(run => run.Id)], IsProvisional: ended.Length == 0)
+        {
+            Results = [.. ListMeasures(counted).Select(measure => ListedResult.From(measure, counted))],
+            TrainLoss = counted.Any(run => run.State == "diverged") ? null : counted.Average(run => run.TrainLoss),
+            Bytes = counted.Average(run => run.Bytes),
+            WallSeconds = counted.Average(run => run.WallSeconds),
+        };
     }
 
     private static Dictionary<string, string> NameGroups(IGrouping<string, ListedRun>[] groups, ComparedKeys keys)
@@ -54,28 +67,13 @@ internal sealed record ListedRow(string Name, IReadOnlyList<string> Shown, IRead
         return names;
     }
 
-    private static ListedRow Summarise(string name, IEnumerable<ListedRun> runs)
-    {
-        var byAge = runs.OrderBy(run => run.SortKey, StringComparer.Ordinal);
-        ListedRun[] shown = [.. byAge.GroupBy(run => run.Seed).Select(same => same.LastOrDefault(run => run.HasEnded) ?? same.Last())];
-        var ended = Array.FindAll(shown, run => run.HasEnded);
-        var counted = ended.Length > 0 ? ended : shown;
-        return new(name, [.. shown.Select(run => run.Id)], [.. counted.Select(run => run.Id)], IsProvisional: ended.Length == 0)
-        {
-            Results = [.. ListMeasures(counted).Select(measure => ListedResult.From(measure, counted))],
-            TrainLoss = counted.Any(run => run.State == "diverged") ? null : counted.Average(run => run.TrainLoss),
-            Bytes = counted.Average(run => run.Bytes),
-            WallSeconds = counted.Average(run => run.WallSeconds),
-        };
-    }
-
     // If a class dominates the test set with only some seeds, all are scored by the balanced accuracy, provided that they have it.
     private static IEnumerable<Measure> ListMeasures(ListedRun[] runs)
     {
         var results = runs.Select(run => run.Metric).OfType<Measure>().Distinct()
             .OrderByDescending(measure => runs.Count(run => run.FindResult(measure) is not null))
             .ThenBy(measure => measure.IsPlainAccuracy);
-        return results.Take(1).Union(Accuracies.Where(measure => runs.Any(run => run.FindResult(measure) is not null)));
+        return results.Take(1).Union(Measure.Accuracies.Where(measure => runs.Any(run => run.FindResult(measure) is not null)));
     }
 }
 
@@ -98,7 +96,7 @@ internal sealed record ListedResult(string Measure, string Title, string Unit, b
         double[] known = values.All(value => value is { } one && measure.IsOnScale(one)) ? [.. values.OfType<double>()] : [];
         double[] best = [.. runs.Where(run => run.Metric == measure && measure.Goal is null).Select(run => run.Best).OfType<double>()];
         return new(
-            measure.OutputName, measure.Goal is null ? measure.Column.Replace('_', ' ') : measure.Title,
+            measure.OutputName, measure.Goal is null ? measure.FullName : measure.Title,
             measure.Unit.ToString().ToLowerInvariant(), measure.IsGeometric, known.Length > 0 ? measure.Average(known) : null,
             known.Length > 1 ? measure.ComputeDeviation(known) : null)
         {

@@ -123,13 +123,15 @@ internal sealed record ListedRun(
     /// <param name="curves">All its rounds.</param>
     /// <param name="manifest">Its manifest, if it has one.</param>
     /// <param name="selected">The measure of its study, or null.</param>
+    /// <param name="whole">The run, if it has been read with more than its curves.</param>
     public static ListedRun From(
-        string id, string folder, string state, string experiment, RunCurves curves, Manifest? manifest = null, Measure? selected = null)
+        string id, string folder, string state, string experiment, RunCurves curves, Manifest? manifest = null, Measure? selected = null,
+        ScoredRun? whole = null)
     {
         var done = (int)(Last(curves.Round) ?? 0);
-        var run = curves.ToStudyRun(manifest ?? StudyRun.CreateManifest(id, state, experiment, done), experiment);
+        var run = whole ?? curves.ToScoredRun(manifest ?? ScoredRun.CreateManifest(id, state, experiment, done), experiment);
         var keys = run.Keys;
-        var measure = ScoredMeasure.Choose([run], selected ?? ScoredMeasure.CountRounds([run]));
+        var measure = ScoredMeasure.Choose([run.Metrics], selected ?? ScoredMeasure.CountRounds([run]));
         return new(
             id, folder, keys.GetValueOrDefault("name", ""), keys.GetValueOrDefault("seed", "0"),
             keys.GetValueOrDefault("algorithm.name", "unknown"), state, done,
@@ -155,14 +157,14 @@ internal sealed record ListedRun(
     public double? FindResult(Measure measure) =>
         measure == Metric ? Result : OtherResults?.TryGetValue(measure.OutputName, out var other) == true ? other : null;
 
-    private static double? Score(StudyRun run, Measure? measure, RunResultKind kind) => measure is null || run.DivergesIn(measure)
+    private static double? Score(ScoredRun run, Measure? measure, RunResultKind kind) => measure is null || run.DivergesIn(measure)
         ? null
         : new Scoring(measure, kind, Budget.Rounds, run.Rounds).Score(run)?.Value;
 
-    private static Dictionary<string, double>? ScoreOtherAccuracies(StudyRun run, Measure? shown)
+    private static Dictionary<string, double>? ScoreOtherAccuracies(ScoredRun run, Measure? shown)
     {
         var results = new Dictionary<string, double>();
-        foreach (var measure in ListedRow.Accuracies.Where(measure => measure != shown && run.Has(measure)))
+        foreach (var measure in Scores.Measure.Accuracies.Where(measure => measure != shown && run.Has(measure)))
         {
             if (Score(run, measure, RunResultKind.Quarter) is { } result)
                 results[measure.Column] = result;

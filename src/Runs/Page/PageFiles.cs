@@ -25,8 +25,8 @@ internal static class PageFiles
     /// <summary>Its scripts, one after another: a browser gets one file sooner than several.</summary>
     public static string Script => Join(
     [
-        "link.js", "requests.js", .. _drawing, "filter.js", "studies.js", "columns.js", "rows.js", "list.js", "comparison.js", "sites.js",
-        "control.js", "editor.js", "details.js", "runs.js",
+        "link.js", "requests.js", .. _drawing, "filter.js", "studies.js", "columns.js", "rows.js", "results.js", "list.js",
+        "comparison.js", "sites.js", "control.js", "editor.js", "details.js", "runs.js",
     ]);
 
     /// <summary>The scripts of report.html, each on a new line, in UTF-8.</summary>

@@ -87,7 +87,7 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
         var means = complete.Where(row => row.Value.Count > 1)
             .ToDictionary(row => row.Key, row => SeedCurves.From(row.Value, null, Runs.Count));
         if (complete.Values.ToArray() is [var first, var second])
-            means["difference"] = SeedCurves.From(first, second, Runs.Count);
+            means["difference"] = SeedCurves.From(second, first, Runs.Count);
         var thinned = Runs.Select(one => one with { Curves = one.Curves.Thin(Math.Clamp(600 / Runs.Count, 30, RunCurves.Stretches)) });
         return new([.. thinned], keys, rows, means, Comparison);
     }
@@ -99,7 +99,7 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
 /// <param name="Runs">The runs.</param>
 /// <param name="Keys">Their experiments.</param>
 /// <param name="Rows">The name and the counted runs of each group.</param>
-/// <param name="Means">The mean curves of each group with several seeds, and the difference of the groups if there are two.</param>
+/// <param name="Means">The mean curves of each group with several seeds, and of two groups, the second minus the first.</param>
 /// <param name="Comparison">Which of them is better, or null.</param>
 internal sealed record ReportData(
     IReadOnlyList<ReportedRun> Runs, ComparedKeys Keys, Dictionary<string, ListedRow> Rows, Dictionary<string, SeedCurves> Means,

@@ -69,24 +69,16 @@ internal sealed record RunCurves
     /// <param name="path">The file.</param>
     /// <param name="isDecentralised">Whether there is no server.</param>
     /// <exception cref="InputException">It is none.</exception>
-    public static RunCurves Read(string path, bool isDecentralised)
-    {
-        string[] measured = [.. _members, .. MetricCurve.Among(MetricsCsv.ReadNames(path))];
-        string[] names = ["round", .. RoundCost.Columns, "wall_seconds", "evaluation_seconds", "simulated_seconds", .. measured];
-        var columns = names.Zip(MetricsCsv.ReadNumbers(path, names)).ToDictionary();
-        return !columns["round"].Contains(null)
-            ? OfColumns(measured, name => columns[name], isDecentralised)
-            : throw new InputException($"{path}: a row has no round number; the file is corrupt.");
-    }
+    public static RunCurves Read(string path, bool isDecentralised) =>
+        OfColumns(RunColumns.Read(path, MetricCurve.IsDrawn), isDecentralised);
+
+    public static RunCurves From(ScoredRun run) => OfColumns(run.Columns, Configuration.IsDecentralised(run.ExperimentText));
 
     /// <summary>The curves of some rounds, the first of a run.</summary>
     /// <param name="records">The rounds.</param>
     /// <param name="isDecentralised">Whether there is no server.</param>
-    public static RunCurves From(IReadOnlyList<RoundRecord> records, bool isDecentralised)
-    {
-        var names = RoundRecord.Columns.Select(column => column.Name).Concat(records.SelectMany(record => record.Extra?.Keys ?? []));
-        return OfColumns([.. _members, .. MetricCurve.Among(names)], name => StudyRun.ReadColumn(records, name), isDecentralised);
-    }
+    public static RunCurves From(IReadOnlyList<RoundRecord> records, bool isDecentralised) =>
+        OfColumns(RunColumns.From(records, MetricCurve.IsDrawn), isDecentralised);
 
     /// <summary>The rounds from a given one on.</summary>
     /// <param name="round">Its number, from 1.</param>
@@ -127,8 +119,8 @@ internal sealed record RunCurves
     }
 
     /// <summary>Returns the run as <c>starling compare</c> scores it. The curves must have all of its rounds.</summary>
-    public StudyRun ToStudyRun(Manifest manifest, string experiment) =>
-        StudyRun.From(manifest, experiment, Measured.ToDictionary(curve => curve.Name, curve => curve.Values), _spent);
+    public ScoredRun ToScoredRun(Manifest manifest, string experiment) =>
+        ScoredRun.From(manifest, experiment, Measured.ToDictionary(curve => curve.Name, curve => curve.Values), _spent);
 
     /// <summary>The values of a column; null in each round where there are none.</summary>
     /// <param name="column">Its name in metrics.csv.</param>
@@ -163,18 +155,20 @@ internal sealed record RunCurves
         return extremes;
     }
 
-    private static RunCurves OfColumns(string[] measured, Func<string, double?[]> column, bool isDecentralised)
+    private static RunCurves OfColumns(IReadOnlyDictionary<string, double?[]> columns, bool isDecentralised)
     {
+        string[] measured = [.. _members, .. columns.Keys.Where(MetricCurve.IsDrawn)];
+
         // Every run has this column, but only nodes fill it.
         if (!isDecentralised)
             measured = [.. measured.Where(name => name != Measure.NodeAccuracy.Column)];
 
         // Microseconds: more digits would only take longer to send.
         var elapsed = 0.0;
-        var wallSeconds = column("wall_seconds").Zip(column("evaluation_seconds"), (work, test) => elapsed += (work ?? 0) + (test ?? 0));
+        var wallSeconds = columns["wall_seconds"].Zip(columns["evaluation_seconds"], (work, test) => elapsed += (work ?? 0) + (test ?? 0));
         return new(
-            Budgets.Accumulate(column, isDecentralised), [.. wallSeconds.Select(sum => Math.Round(sum, 6))],
-            [.. measured.Select(name => new MetricCurve(name, MetricCurve.IsShareOf(name), Finite(column(name))))]);
+            Budgets.Accumulate(name => columns[name], isDecentralised), [.. wallSeconds.Select(sum => Math.Round(sum, 6))],
+            [.. measured.Select(name => new MetricCurve(name, MetricCurve.IsShareOf(name), Finite(columns[name])))]);
 
         // What is infinite or no number has no place in a chart.
         static double?[] Finite(double?[] values) =>
@@ -203,13 +197,6 @@ internal sealed record RunCurves
 /// <param name="Values">A value for each round, null where there is none.</param>
 internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
 {
-    private static readonly HashSet<string> _shares =
-    [
-        .. RequestedMetrics.Shares, NetworkColumns.Cut.Name, "site_accuracy", NodeColumns.MinAccuracy, NodeColumns.MaxAccuracy,
-        NodeColumns.MeanBalanced,
-        .. RoundRecord.Columns.Where(column => column.Unit == Unit.Share).Select(column => column.Name),
-    ];
-
     // ε, staleness, those of secure sums, and what was asked for; what else rounds have of their own is told elsewhere.
     private static readonly HashSet<string> _others =
     [
@@ -218,10 +205,10 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
             .Except([NetworkColumns.MinPushWeight.Name, Measure.NodeAccuracy.Column, TrainingColumns.ErrorNorm.Name, "alpha"]),
     ];
 
-    /// <summary>The names that have a curve.</summary>
-    /// <param name="columns">Names of columns.</param>
-    public static IEnumerable<string> Among(IEnumerable<string> columns) => columns.Except(_others);
+    /// <summary>Whether a column has a curve besides the members of <see cref="RunCurves"/>.</summary>
+    public static bool IsDrawn(string column) => !_others.Contains(column);
 
     /// <summary>Whether a column's values are shares. Those of a metric of one's own are shown as numbers.</summary>
-    public static bool IsShareOf(string name) => _shares.Contains(name);
+    public static bool IsShareOf(string name) =>
+        name == NetworkColumns.Cut.Name || name == "site_accuracy" || MetricColumns.Find(name).Unit == Unit.Share;
 }

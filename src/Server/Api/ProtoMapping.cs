@@ -62,6 +62,7 @@ internal static class ProtoMapping
     {
         Notes = { info.Submission.Notes },
         ChanceAccuracy = info.Submission.ChanceAccuracy ?? 0,
+        Measure = info.Submission.Measure ?? "",
         Silos = { info.Silos },
         Id = info.Id,
         Name = info.Submission.Name,

@@ -49,7 +49,7 @@ internal static class SiteRegistration
             return;
         if (hashes.Length != 2 * half)
             throw Incoming.Violation($"Ready.column_hashes must have 0 or {2 * half} bytes.");
-        var own = new SiteColumns(slot.Client, Convert.ToHexString(hashes[..half]), Convert.ToHexString(hashes[half..]));
+        var own = new Storage.SiteColumns(slot.Client, Convert.ToHexString(hashes[..half]), Convert.ToHexString(hashes[half..]));
         var first = slot.Experiment.Sites.AddColumns(own);
         if (first.Names != own.Names)
             throw Incoming.Refusal($"Client {first.Client} joined with other column names; use its names, in its order.");

@@ -1,5 +1,3 @@
-using Starling.Runs.Formatting;
-
 namespace Starling.Server.Messaging;
 
 /// <summary>What an experiment waits for, as a message for users. Not thread-safe.</summary>

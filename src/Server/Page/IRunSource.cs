@@ -1,6 +1,5 @@
 using Starling.Runs.Page;
 using Starling.Runs.Studies.Comparisons;
-using Starling.Runs.Studies.Records;
 using Starling.Runs.Studies.Tables;
 
 namespace Starling.Server.Page;
@@ -28,11 +27,11 @@ internal interface IRunSource
 
     /// <summary>A run as studies compare it; null where there is none that is over.</summary>
     /// <param name="id">The run's id.</param>
-    Task<StudyRun?> Studied(string id);
+    Task<ScoredRun?> Studied(string id);
 
     /// <summary>Makes the table of a study, as <c>starling compare</c> does for its directory.</summary>
     /// <exception cref="InputException">There is no such study, it is incomplete, or an option does not fit it.</exception>
-    IStudyTable CompareStudy(string id, ComparisonOptions options);
+    StudyTable CompareStudy(string id, ComparisonOptions options);
 }
 
 /// <summary>A list of runs as the page gets it.</summary>

@@ -23,6 +23,8 @@ internal static class LocalFiles
         Checked(folder.Manifest, MaxText);
         Checked(folder.Experiment, MaxText);
         Checked(folder.Metrics, MaxMetrics);
+        if (File.Exists(folder.In(RunColumns.PersonalFile)))
+            Checked(folder.In(RunColumns.PersonalFile), MaxMetrics);
     }
 
     // Pipes and devices have no length; to open one could wait for ever.

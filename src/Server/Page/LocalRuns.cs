@@ -1,7 +1,6 @@
 using Starling.Experiments.Inputs;
 using Starling.Runs.Page;
 using Starling.Runs.Studies.Comparisons;
-using Starling.Runs.Studies.Records;
 using Starling.Runs.Studies.Tables;
 using static Starling.Server.Page.LocalFiles;
 
@@ -58,18 +57,11 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         });
     }
 
-    public IStudyTable CompareStudy(string id, ComparisonOptions options) => _studies.Compare(id, options);
+    public StudyTable CompareStudy(string id, ComparisonOptions options) => _studies.Compare(id, options);
 
     public Task<RunCurves?> Curves(string id, int from) => Task.FromResult(Find(id) is { } folder ? Curves(folder).From(from) : null);
 
-    // Only what the page may read is read.
-    public Task<StudyRun?> Studied(string id)
-    {
-        if (Find(id) is not { } folder || !File.Exists(folder.Metrics))
-            return Task.FromResult<StudyRun?>(null);
-        CheckRun(folder);
-        return Task.FromResult<StudyRun?>(StudyRun.Read(folder.Path));
-    }
+    public Task<ScoredRun?> Studied(string id) => Task.FromResult(Find(id) is { } folder ? ReadWhole(folder) : null);
 
     public Task<PageDetails> Details(string id)
     {
@@ -109,6 +101,15 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         return IsInside(root, listed.Path) && HasRun(listed) ? listed : null;
     }
 
+    // Only what the page may read is read.
+    private static ScoredRun? ReadWhole(RunFolder folder)
+    {
+        if (!File.Exists(folder.Metrics))
+            return null;
+        CheckRun(folder);
+        return ScoredRun.Read(folder.Path);
+    }
+
     private static bool HasRun(RunFolder folder) => IsPlain(folder.Manifest) && IsPlain(folder.Experiment);
 
     private IEnumerable<RunFolder> Folders() => Directory.EnumerateDirectories(root, "*", _folders).Prepend(root)
@@ -137,7 +138,9 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
             var manifest = Manifest.Read(Checked(folder.Manifest, MaxText));
             var experiment = SharedFile.ReadAllText(Checked(folder.Experiment, MaxText));
             var selected = measure is null ? null : Measure.Parse(measure.Name);
-            return ListedRun.From(id, place, manifest.Status, experiment, Curves(folder), manifest, selected) with
+            var needsPersonalFile = MetricColumns.Fairness.Any(column => column.Name == selected?.Column);
+            var whole = needsPersonalFile ? ReadWhole(folder) : null;
+            return ListedRun.From(id, place, manifest.Status, experiment, Curves(folder), manifest, selected, whole) with
             {
                 Name = manifest.Name,
                 Inputs = RunInputs.Read(folder, manifest, experiment, MaxHashedBytes),

@@ -44,7 +44,7 @@ internal sealed class LocalStudies(string root)
     }
 
     /// <inheritdoc cref="IRunSource.CompareStudy"/>
-    public IStudyTable Compare(string id, ComparisonOptions options)
+    public StudyTable Compare(string id, ComparisonOptions options)
     {
         var directory = id.Contains('\0') ? null : Path.GetFullPath(id, root);
         if (directory is null || !HasStudy(directory))

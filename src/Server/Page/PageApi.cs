@@ -65,6 +65,7 @@ internal static class PageApi
             .Produces(StatusCodes.Status200OK, contentType: "text/event-stream");
         group.MapGet("/curves", Curves).WithSummary("Returns the curves of several runs, downsampled for a chart.");
         group.MapPost("/means", Means).WithSummary("Returns the mean curves of several groups of runs, by the keys of the request.");
+        group.MapPost("/rows", Rows).WithSummary("Returns the results of several groups of runs, by the keys of the request.");
         group.MapGet("/comparison", ComparisonOfQuery).Produces<ComparedArms>().ProducesProblem(StatusCodes.Status400BadRequest)
             .WithSummary("Compares several experiments, as `starling compare` does. The first run=ID identifies the baseline.");
         group.MapPost("/comparison", Comparison).WithSummary("Like GET, for more runs than fit into an address.");

@@ -31,6 +31,17 @@ internal static class PageComparisons
         }
     }
 
+    /// <summary>Returns the row of each group of runs, for a list that shows or compares only some seeds of an experiment.</summary>
+    public static async Task<Dictionary<string, ListedRow>> Rows(Dictionary<string, string[]> groups, IRunSource runs)
+    {
+        var listed = (await runs.List(0, groups.Values.SelectMany(ids => ids ?? []).ToHashSet())).Runs.ToDictionary(run => run.Id);
+        var known = from named in groups
+                    let members = (named.Value ?? []).OfType<string>().Where(listed.ContainsKey).Select(id => listed[id]).ToArray()
+                    where members.Length > 0
+                    select (named.Key, ListedRow.Summarise(members[0].Name, members));
+        return known.ToDictionary();
+    }
+
     public static async Task<ComparedArms> Comparison(ComparisonBody body, IRunSource runs, CancellationToken cancellation)
     {
         var (studied, view) = await ReadRuns(body, runs, cancellation);
@@ -63,15 +74,15 @@ internal static class PageComparisons
         };
     }
 
-    private static IStudyTable CompareRuns(List<StudyRun> runs, ComparisonView view) =>
+    private static StudyTable CompareRuns(List<ScoredRun> runs, ComparisonView view) =>
         Arm.GroupRuns(runs, out var notes) is { Count: > 0 } arms
             ? view.Compare(arms, notes)
             : throw new InputException("run: none of these runs has ended; give the ids of complete runs, as in run=ID&run=ID.");
 
-    private static async Task<(List<StudyRun> Runs, ComparisonView View)> ReadRuns(
+    private static async Task<(List<ScoredRun> Runs, ComparisonView View)> ReadRuns(
         ComparisonBody body, IRunSource runs, CancellationToken cancellation)
     {
-        var (found, names) = (new List<StudyRun>(), new Dictionary<string, string>());
+        var (found, names) = (new List<ScoredRun>(), new Dictionary<string, string>());
         foreach (var id in body.Study is null ? body.Runs?.Distinct() ?? [] : [])
         {
             cancellation.ThrowIfCancellationRequested();

@@ -1,7 +1,6 @@
 using Starling.Experiments.Inputs;
 using Starling.Runs.Page;
 using Starling.Runs.Studies.Comparisons;
-using Starling.Runs.Studies.Records;
 using Starling.Runs.Studies.Tables;
 
 namespace Starling.Server.Page;
@@ -50,7 +49,7 @@ internal sealed class ServerRuns(ExperimentControl control, ServerOptions option
         }
     }
 
-    public IStudyTable CompareStudy(string id, ComparisonOptions options) =>
+    public StudyTable CompareStudy(string id, ComparisonOptions options) =>
         throw new InputException("study: a server stores only the runs of a study; open the study's directory with `starling page`.");
 
     public Task<byte[]?> ReadReport(string id) => control.ReadFile(id, "report.html");
@@ -109,7 +108,7 @@ internal sealed class ServerRuns(ExperimentControl control, ServerOptions option
         return new(manifest?.ListFindings() ?? [], views is null ? null : RunViews.Parse(views, "views.json"), configuration);
     }
 
-    public async Task<StudyRun?> Studied(string id)
+    public async Task<ScoredRun?> Studied(string id)
     {
         var info = await control.Get(id);
         var manifest = await control.ReadManifest(info);
@@ -118,8 +117,8 @@ internal sealed class ServerRuns(ExperimentControl control, ServerOptions option
         var commits = await control.Rounds(id, 1, int.MaxValue, lifetime.ApplicationStopping);
         RoundRecord[] rounds = [.. commits.Select(commit => commit.Record)];
         return manifest is null
-            ? StudyRun.Diverged(id, info.Submission.Resolved, rounds)
-            : StudyRun.From(id, manifest, info.Submission.Resolved, rounds);
+            ? ScoredRun.Diverged(id, info.Submission.Resolved, rounds)
+            : ScoredRun.From(id, manifest, info.Submission.Resolved, rounds);
     }
 
     private async Task<Manifest> ReadManifest(ExperimentInfo info)
@@ -135,7 +134,7 @@ internal sealed class ServerRuns(ExperimentControl control, ServerOptions option
         }
 
         var files = info.Submission.Inputs.ToDictionary(input => ResolvedFile.SimplifyName(input.Name), input => input.Sha256);
-        return StudyRun.CreateManifest(info.Id, info.Status.State, info.Submission.Resolved, info.RoundsDone) with
+        return ScoredRun.CreateManifest(info.Id, info.Status.State, info.Submission.Resolved, info.RoundsDone) with
         {
             Inputs = new() { Files = files },
         };

@@ -57,10 +57,10 @@ public sealed class ComparedResultTests : IDisposable
     {
         var comparison = RunComparison.Load([await TrainAsync(Digits + Linear + FedAvg), await TrainAsync(Digits + Linear + Ring)]);
 
-        var (central, ring) = (comparison.Rows[0].Run, comparison.Rows[1].Run);
-        Assert.Equal(central.ValuesOf("test_accuracy")[6..].Average(), comparison.Rows[0].Result);
-        Assert.Equal(ring.ValuesOf("mean_node_accuracy")[6..].Average(), comparison.Rows[1].Result);
-        Assert.True(comparison.Rows[1].Result < ring.ValuesOf("test_accuracy")[6..].Average());
+        var (central, ring) = (comparison.Runs[0], comparison.Runs[1]);
+        Assert.Equal(central.ValuesOf("test_accuracy")[6..].Average(), comparison.FindResult(central));
+        Assert.Equal(ring.ValuesOf("mean_node_accuracy")[6..].Average(), comparison.FindResult(ring));
+        Assert.True(comparison.FindResult(ring) < ring.ValuesOf("test_accuracy")[6..].Average());
     }
 
     [Long]

@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using Starling.Client.Commands;
 
 namespace Starling.Client.Tests.Commands;
 

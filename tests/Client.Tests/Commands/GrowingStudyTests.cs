@@ -1,4 +1,3 @@
-using Starling.Client.Commands;
 using Starling.Runs.Studies.Records;
 
 namespace Starling.Client.Tests.Commands;

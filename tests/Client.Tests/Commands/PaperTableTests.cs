@@ -35,7 +35,7 @@ public sealed class PaperTableTests : IDisposable
             Assert.Equal(Read($"study/{name}").Replace("\nours,", $"\n\"'{Label}\","), Read($"paper/{name}"));
         Assert.Contains(@"| =a_b, 5% \& &lt;i> |", Read("paper/table.md"));
         Assert.Contains(@"=a\_b, 5\% \& \textless{}i\textgreater{} &", Read("paper/table.tex"));
-        Assert.Equal(options != Sweep, Read("paper/table.tex").Contains("other metrics & f1 macro & f1 weighted"));
+        Assert.Equal(options != Sweep, Read("paper/table.tex").Contains("other metrics & mean node f1 macro & mean node f1 weighted"));
         Assert.Contains(Label, XDocument.Parse(Read("paper/figure.svg")).Root!.Value);
         Assert.Contains(options == Sweep ? "Mean of 2 seeds" : "too few seeds", Read("paper/figure.svg"));
         Assert.Contains("5% &amp; &lt;i&gt;", Read("paper/comparison.html"));
@@ -82,7 +82,7 @@ public sealed class PaperTableTests : IDisposable
     }
 
     [Fact]
-    public async Task SeveralSweeps_KeepTheDefaultMetric_AndPrintTheCommandForTheirOwn()
+    public async Task SeveralSweeps_AreComparedByTheirSharedMeasureAndKeys()
     {
         const string Averaged = "--vary topology.kind=ring,complete --measure test_accuracy";
         await RunAsync($"run @base.yaml --seeds 1 {Averaged} --out @a");
@@ -90,13 +90,10 @@ public sealed class PaperTableTests : IDisposable
         await RunAsync($"run @base.yaml @ours.yaml --seeds 1 {Averaged} --out @both");
         var stored = Read("a/table.csv");
 
-        var plain = await RunAsync("compare @a @b --json --out @paper");
-        Assert.Contains("best_test_accuracy", plain.Out);
-        Assert.Contains(",mean_node_accuracy,", Read("paper/table.csv"));
-        var advised = await RunAsync(plain.Error.Split("run: starling ")[1].Trim());
+        var compared = await RunAsync("compare @a @b --json --out @paper");
         await RunAsync("compare @a @b --out @a");
 
-        Assert.Empty(advised.Error);
+        Assert.Empty(compared.Error);
         var expected = File.ReadLines(_folder["both/table.csv"]).Select(line => $"{line.Replace(".kind", "")},{line.Split(',')[1]}");
         Assert.Equal(expected, File.ReadLines(_folder["paper/table.csv"]));
         Assert.Equal(stored, Read("a/table.csv"));

@@ -1,3 +1,5 @@
+using Starling.Client.Reference;
+
 namespace Starling.Client.Tests.Commands;
 
 [Integration]

@@ -25,7 +25,7 @@ public sealed class PersonalDefaultTests : IDisposable
     {
         var output = await SucceedAsync("run", _file);
 
-        var summary = Regex.Match(output, @"rounds +personal accuracy +up.*\n.*\n +10 +([\d.]+) %");
+        var summary = Regex.Match(output, @"rounds +personal accuracy +best +up.*\n.*\n +10 +([\d.]+) %");
         Assert.InRange(double.Parse(summary.Groups[1].Value, CultureInfo.InvariantCulture), 85, 100);
         Assert.DoesNotContain("final test accuracy", File.ReadAllText($"{Directory.GetDirectories(_folder["runs/own"])[0]}/report.html"));
     }

@@ -1,6 +1,4 @@
-using Starling.Client.Commands;
 using Starling.Runs.Keys;
-using Starling.Runs.Studies.Records;
 
 namespace Starling.Client.Tests.Commands;
 

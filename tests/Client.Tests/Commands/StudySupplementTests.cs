@@ -35,10 +35,11 @@ public sealed class StudySupplementTests : IDisposable
             await Captured.RunAsync("run", WriteArm(name, "rows.csv"), "--seeds", "1", "--out", _folder[name]);
         var table = _folder.Write("table.tex", "edited");
 
-        var (_, _, error) = await Captured.RunAsync("compare", _folder["fedavg"], _folder["scaffold"], "--out", _folder.Path);
+        var (code, _, error) = await Captured.RunAsync("compare", _folder["fedavg"], _folder["scaffold"], "--out", _folder.Path);
 
         Assert.Equal("edited", File.ReadAllText(table));
-        Assert.Contains("To replace them, add --measure", error);
+        Assert.Equal(ExitCode.BadInput, code);
+        Assert.Contains("--out: the comparison would replace", error);
     }
 
     [Fact]

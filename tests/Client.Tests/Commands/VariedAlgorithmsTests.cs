@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using Starling.Client.Commands;
 using Starling.Runs.Studies.Tuning;
 
 namespace Starling.Client.Tests.Commands;

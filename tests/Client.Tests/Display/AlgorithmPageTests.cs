@@ -1,6 +1,7 @@
-using System.Text.RegularExpressions;
-using Starling.Client.Tests.Shipping;
 using System.Globalization;
+using System.Text.RegularExpressions;
+using Starling.Client.Templates;
+using Starling.Client.Tests.Shipping;
 
 namespace Starling.Client.Tests.Display;
 

@@ -14,13 +14,14 @@ public sealed class SummaryTests
     }
 
     [Fact]
-    public void TheSitesOwnModels_ComeBeforeTheGlobalOne()
+    public void TheSitesOwnModels_AreShownInPlaceOfTheGlobalOne()
     {
         var columns = new Dictionary<string, double> { ["evaluated_clients"] = 4, ["test_personal_auc"] = 0.873, ["test_personal_accuracy"] = 0.815 };
 
         var text = Write(new(null, "hash", 1), new() { Round = 1, TestAccuracy = 0.661, Extra = columns });
 
-        Assert.Matches("(?s)^The sites' own models:.*81.5 %.*0.873.*The global model.*66.1 %", text);
+        Assert.Matches("(?s)^The sites' own models:.*81.5 %.*0.873", text);
+        Assert.DoesNotContain("66.1 %", text);
         Assert.DoesNotContain("personal_", text);
     }
 
@@ -32,7 +33,7 @@ public sealed class SummaryTests
         foreach (var (accuracy, sites) in new[] { (0.86, 1), (0.7, 2), (0.735, 2), (0.87, 1), (0.72, 2) })
             progress.Add(new() { TestAccuracy = accuracy, Extra = new Dictionary<string, double> { ["evaluated_clients"] = sites } });
 
-        Assert.Equal(0.735, progress.BestAccuracy);
+        Assert.Equal(0.735, progress.Standing.FindBest(Measure.Accuracy));
     }
 
     private static string Write(RunEnd end, RoundRecord round)

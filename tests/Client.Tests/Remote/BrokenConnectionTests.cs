@@ -29,9 +29,9 @@ public sealed class BrokenConnectionTests(ServedFolder served) : IClassFixture<S
         var (_, id, _) = await served.RunAsync("submit", served.Write("silent.yaml", Long));
         using var errors = new CapturedText();
         using var display = new Recorded(whenRound: 20, relay.FallSilent);
+        var terminal = new Terminal(TextWriter.Null, errors, IsInteractive: false);
 
-        var code = await new RemoteWatch(new(TextWriter.Null, errors, IsInteractive: false), display, server)
-            .FollowAsync(id.Trim(), served.In("silent"), CancellationToken.None);
+        var code = await new RemoteWatch(display, server).FollowAsync(id.Trim(), served.In("silent"), terminal.Error, CancellationToken.None);
 
         Assert.Equal((ExitCode.Done, ""), (code, errors.ToString()));
         Assert.Equal(Enumerable.Range(1, 2000), display.Rounds);

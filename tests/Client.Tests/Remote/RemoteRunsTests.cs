@@ -44,13 +44,11 @@ public sealed class RemoteRunsTests(ServedFolder served) : IClassFixture<ServedF
     [Fact]
     public void APauseOfSeveralRuns_IsWrittenOnce_AndAgainWhenItReturns()
     {
-        using var errors = new CapturedText();
         var observer = new Locations();
         var clock = new ManualClock();
         var pauses = new RecentNotices(clock);
         var experiment = ExperimentFile.Parse(Regression, "e.yaml") with { Seed = 1 };
-        var terminal = new Terminal(TextWriter.Null, errors, IsInteractive: false);
-        RemoteRunDisplay[] runs = [new(observer, terminal, experiment, pauses), new(observer, terminal, experiment with { Seed = 2 }, pauses)];
+        RemoteRunDisplay[] runs = [new(observer, observer, experiment, pauses), new(observer, observer, experiment with { Seed = 2 }, pauses)];
 
         Report(0, new() { State = Api.State.Queued, Message = "Queued." });
         Report(0, new() { State = Api.State.Running, Message = "Disk full.", Silos = { "a", "b", "c" } });
@@ -59,7 +57,7 @@ public sealed class RemoteRunsTests(ServedFolder served) : IClassFixture<ServedF
         clock.Seconds += 60;
         Report(1, new() { State = Api.State.Running, Message = "Disk full." });
 
-        Assert.Equal("e, seed 1: Disk full.\ne, seed 2: Disk full.\n", errors.ToString().ReplaceLineEndings("\n"));
+        Assert.Equal(["e, seed 1: Disk full.", "e, seed 2: Disk full."], observer.Lines);
         Assert.Equal(["queued", "on a and 2 more", "on d", "on a and 2 more", ""], observer.Seen);
 
         void Report(int run, Api.Experiment status)
@@ -77,9 +75,13 @@ public sealed class RemoteRunsTests(ServedFolder served) : IClassFixture<ServedF
         public override long GetTimestamp() => Seconds * TimestampFrequency;
     }
 
-    private sealed class Locations : IRemoteRunObserver
+    private sealed class Locations : IRemoteRunObserver, IStudyObserver
     {
+        public List<string> Lines { get; } = [];
+
         public List<string> Seen { get; } = [];
+
+        public void Report(string line) => Lines.Add(line);
 
         public void ReportLocation(string location) => Seen.Add(location);
 

@@ -10,9 +10,10 @@ public sealed class RemoteWatchTests(ServedFolder served) : IClassFixture<Served
         await served.RunAsync("watch", id.Trim());
         using var server = new Client.Remote.ServerConnection(new Uri(served.Url), null);
         using var display = new EstimatedTime();
-        var watch = new Client.Remote.RemoteWatch(new(TextWriter.Null, TextWriter.Null, IsInteractive: false), display, server);
+        var terminal = new Terminal(TextWriter.Null, TextWriter.Null, IsInteractive: false);
+        var watch = new Client.Remote.RemoteWatch(display, server);
 
-        Assert.Equal(ExitCode.Done, await watch.FollowAsync(id.Trim(), root: null, CancellationToken.None));
+        Assert.Equal(ExitCode.Done, await watch.FollowAsync(id.Trim(), root: null, terminal.Error, CancellationToken.None));
 
         Assert.Equal(1, display.ReplayedShare);
     }

@@ -37,7 +37,7 @@ public sealed class RareClassTests : TableWorkspace
 
         var (_, output, error) = await Captured.RunAsync("run", WriteExperiment("clients: 2"), "--set", "rounds=20", "--set", "evaluation.metrics=[auc]");
 
-        Assert.Matches(@"balanced accuracy +auc +\n─+\n +50\.0 % +[01]\.\d{3}", output);
+        Assert.Matches(@"(?s)rounds +balanced accuracy +best.*─+\n +20 +50\.0 %.* auc +\n─+\n +[01]\.\d{3}", output);
         Assert.Contains("set model.class_weights: balanced", output);
         Assert.DoesNotContain("learning_rate", output + error);
     }

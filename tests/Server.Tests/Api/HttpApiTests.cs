@@ -135,7 +135,7 @@ public sealed class HttpApiTests(ServerFixture server) : IClassFixture<ServerFix
             .Select(endpoint => $"{endpoint.Metadata.GetMetadata<HttpMethodMetadata>()!.HttpMethods[0]} {endpoint.RoutePattern.RawText!.Replace("**", "").TrimEnd('/')}");
 
         Assert.Equal(mapped.Order(), described.Order());
-        Assert.Equal(22, mapped.Count());
+        Assert.Equal(23, mapped.Count());
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public abstract class SiteProject(SiteFixture sites) : IClassFixture<SiteFixture
                 await File.WriteAllBytesAsync(sites[$"{id}/{name}"], sites.ReadRunFile(id, name));
         }
 
-        var comparison = new ArmComparison([.. ids.Select((id, i) => new Arm($"arm{i}", [StudyRun.Read(sites[id])]))], new());
+        var comparison = new ArmComparison([.. ids.Select((id, i) => new Arm($"arm{i}", [ScoredRun.Read(sites[id])]))], new());
         return string.Concat(comparison.Obstacles) + new OtherMetrics(comparison.Results).WriteMarkdown();
     }
 }

@@ -1,6 +1,5 @@
 using Starling.Protos.V1;
 using Starling.Runs.Studies.Comparisons;
-using Starling.Runs.Studies.Records;
 using Starling.Training.Partitioning;
 using Xunit;
 
@@ -58,9 +57,9 @@ public sealed class TestBedTests(SiteFixture sites) : SiteProject(sites)
     {
         var id = await Sites.Submit(WriteTestBed(FedAvg));
         await Task.WhenAll(Enumerable.Range(0, 3).Select(client => SiteFixture.Join(CreateDevice(id, client))));
-        var real = StudyRun.Read(Fetch(id));
+        var real = ScoredRun.Read(Fetch(id));
         string[] settings = [$"devices={{kind: durations, path: '{Sites[$"{id}/events.npz"]}'}}", $"output.directory='{Sites["runs"]}'"];
-        var simulated = StudyRun.Read(Runner.Run(ExperimentFile.Parse(WriteTestBed(FedAvg), "bed.yaml", settings)).Folder);
+        var simulated = ScoredRun.Read(Runner.Run(ExperimentFile.Parse(WriteTestBed(FedAvg), "bed.yaml", settings)).Folder);
         var options = new ComparisonOptions { At = Budget.Seconds };
 
         Assert.True(new ArmComparison([new("a", [real]), new("b", [real])], options).HasRealTime);

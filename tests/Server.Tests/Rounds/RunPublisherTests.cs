@@ -1,5 +1,5 @@
 using System.Text;
-using Starling.Runs.Views;
+using Starling.Runs.Page;
 using Starling.Server.Tests.Hostile;
 using Xunit;
 

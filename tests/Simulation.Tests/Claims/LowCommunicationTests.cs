@@ -61,7 +61,7 @@ public sealed class LowCommunicationTests : IDisposable
         Assert.Equal(plain.Select(round => round.StateHash), recorder.Records.Select(round => round.StateHash));
         Assert.Equal(plan.Time!.Seconds, recorder.Records[^1].SimulatedSeconds);
         Assert.Equal(plan.TotalUp, recorder.Records.Sum(round => round.BytesUp));
-        Assert.Equal(plan.TotalUp, StudyRun.Read(recorder.Directory).Total(Budget.Bytes));
+        Assert.Equal(plan.TotalUp, ScoredRun.Read(recorder.Directory).Total(Budget.Bytes));
         Assert.Equal(8 * Digits.Dim * 3, recorder.Records.Take(3).Sum(round => round.BytesDown));
     }
 

@@ -27,7 +27,7 @@ internal sealed class CostAgreement(Recorder run)
         yield return ("cloud in views.json", view.Cloud ?? 0, CloudBytes);
         yield return ("updates in views.json", view.Updates, SumColumn("participants"));
 
-        var study = StudyRun.Read(run.Directory);
+        var study = ScoredRun.Read(run.Directory);
         yield return ("the budget of bytes", study.Total(Budget.Bytes)!.Value, AllBytes);
         yield return ("the budget of gradients", study.Total(Budget.Gradients) ?? 0, SumColumn("gradients") + SumColumn("wasted_gradients"));
         yield return ("the dashboard's total", RunCurves.From(run.Records, _setup.Experiment.IsDecentralised).Bytes[^1]!.Value, AllBytes);

@@ -95,7 +95,7 @@ public sealed class HierarchyRunTests : IDisposable
 
         Assert.Equal((7 * 2 * 4L * Digits.Dim, 2 * 2 * 4L * Digits.Dim), (plan.TotalDown, plan.CloudBytes));
         Assert.Equal(run.Records[^1].SimulatedSeconds, plan.Time!.Seconds);
-        Assert.Equal(plan.TotalUp + plan.TotalDown + (2 * plan.CloudBytes), StudyRun.Read(run.Directory).Total(Budget.Bytes));
+        Assert.Equal(plan.TotalUp + plan.TotalDown + (2 * plan.CloudBytes), ScoredRun.Read(run.Directory).Total(Budget.Bytes));
         Assert.Equal(2 * plan.CloudBytes, RunViews.Read(new(run.Directory))!.Traffic.Cloud);
     }
 

@@ -35,8 +35,8 @@ public sealed class TextRunTests : IDisposable
         var (slow, fast) = (Run("local.learning_rate=0.0001"), Run());
         var comparison = RunComparison.Load([slow.Directory, fast.Directory], fast.Records[1].TestLoss);
 
-        Assert.Equal("test_loss", Measure.All.First(StudyRun.Read(fast.Directory).Has).Column);
-        Assert.Equal([null, 2], comparison.Rows.Select(row => row.RoundsToTarget));
+        Assert.Equal("test_loss", Measure.All.First(ScoredRun.Read(fast.Directory).Has).Column);
+        Assert.Equal([null, 2], comparison.Runs.Select(run => run.FindTarget(comparison.Measure, comparison.Target)?.Round));
     }
 
     [PyTorchFact]

@@ -25,8 +25,8 @@ internal sealed class ExperimentCommands(Terminal terminal)
         .Does(async (parsed, cancellation) =>
         {
             using var server = _server.Connect(parsed);
-            var watch = new RemoteWatch(terminal, _displays.Create(parsed, terminal), server);
-            return await watch.FollowAsync(parsed.GetValue(_id)!, root: null, cancellation);
+            var watch = new RemoteWatch(_displays.Create(parsed, terminal), server);
+            return await watch.FollowAsync(parsed.GetValue(_id)!, root: null, terminal.Error, cancellation);
         });
 
     public Command Cancel() => CreateForEach(

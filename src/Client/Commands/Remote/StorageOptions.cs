@@ -35,7 +35,7 @@ internal sealed class StorageOptions
     {
         Data = Path.GetFullPath(parsed.GetValue(_data)!),
         TokenFolder = parsed.GetValue(_tokens),
-        Database = parsed.GetValue(_database) ?? SharedOptions.Variable(Variable)
-            ?? (SharedOptions.Variable(FileVariable) is { } file ? SharedOptions.TextOf(file, FileVariable) : null),
+        Database = parsed.GetValue(_database) ?? ExternalValues.Variable(Variable)
+            ?? (ExternalValues.Variable(FileVariable) is { } file ? ExternalValues.TextOf(file, FileVariable) : null),
     };
 }

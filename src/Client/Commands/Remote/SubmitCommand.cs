@@ -23,9 +23,9 @@ internal sealed class SubmitCommand(Terminal terminal, Catalogue catalogue)
         var (names, sets) = (parsed.GetValue(_files)!, parsed.GetValue(_sets)!);
         var files = await Task.Run(() => CheckedFile.LoadArms("submit", names, sets, catalogue), cancellation);
         using var server = _server.Connect(parsed);
-        await CheckedFile.CompareBuildsAsync(files, server, cancellation);
+        await FileSubmission.CompareBuildsAsync(files, server, cancellation);
         List<string> ids = [];
-        foreach (var experiment in await CheckedFile.SubmitAsync(files, server, cancellation))
+        foreach (var experiment in await FileSubmission.SubmitAsync(files, server, cancellation))
         {
             ids.Add(experiment.Id);
             var json = new JsonObject { ["event"] = "submitted", ["id"] = experiment.Id, ["name"] = experiment.Name };
@@ -38,8 +38,8 @@ internal sealed class SubmitCommand(Terminal terminal, Catalogue catalogue)
         var code = ExitCode.Done;
         foreach (var id in parsed.GetValue(_watch) ? ids : [])
         {
-            var watch = new RemoteWatch(terminal, _displays.Create(parsed, terminal), server);
-            var end = await watch.FollowAsync(id, root: null, cancellation);
+            var watch = new RemoteWatch(_displays.Create(parsed, terminal), server);
+            var end = await watch.FollowAsync(id, root: null, terminal.Error, cancellation);
             code = code == ExitCode.Done ? end : code;
             if (end == ExitCode.Interrupted)
                 return end;

@@ -116,4 +116,5 @@ async function askVerdict() {
     verdict = { key, answer };
   compared.setAttribute("aria-busy", false);
   showVerdict();
+  list.show();
 }

@@ -142,7 +142,7 @@ class Curves {
     const averaged = groups.map(selectAveraged);
     this.isDifference = view.seeds === "difference" && this.hasDifference(groups);
     if (this.isDifference)
-      return [{ id: "difference", label: `${nameArm(groups[0][0])} minus ${nameArm(groups[1][0])}`, runs: averaged.flat(), kind: "range" }];
+      return [{ id: "difference", label: `${nameArm(groups[1][0])} minus ${nameArm(groups[0][0])}`, runs: averaged.flat(), kind: "range" }];
     return groups.flatMap((group, i) => {
       const runs = view.seeds !== "single" && averaged[i].length > 1 ? averaged[i] : [];
       const singles = group.filter(run => !runs.includes(run)).map(run => ({ id: run.id, label: nameRun(run, group), runs: [run] }));

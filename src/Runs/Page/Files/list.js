@@ -16,11 +16,10 @@ function summariseRun(run, { results = [] } = {}) {
 }
 
 // matching: those of its runs that the filter finds. The others are neither selected nor cancelled with it.
-function summariseExperiment(runs, matching) {
+function summariseExperiment(runs, matching, numbers) {
   const [{ id, group, name, algorithm, study }] = runs;
-  const numbers = experiments.rows[group];
   // A study has columns for its settings.
-  const title = study || !numbers ? name : numbers.name;
+  const title = study || !numbers ? name : experiments.rows[group].name;
   const words = title.toLowerCase().split(" ");
   const remark = [...new Set([name, algorithm])].filter(word => word !== title && !words.includes(word.toLowerCase())).join(" · ");
   const shown = selectShown(matching);
@@ -79,7 +78,10 @@ class RunList {
   show() {
     const isWanted = filterOf(this.filter.value);
     const matches = this.groups.map(runs => [runs, runs.filter(isWanted)]).filter(([, matching]) => matching.length > 0);
-    const found = orderExperiments(matches.map(([runs, matching]) => summariseExperiment(runs, matching)));
+    const wanted = new Map();
+    const found = orderExperiments(matches.map(([runs, matching]) => summariseExperiment(runs, matching, findNumbers(matching, wanted))));
+    if (wanted.size > 0)
+      fetchNumbers(wanted).then(() => this.show(), tell);
     const { tuning = [], main = [] } = Object.groupBy(found, ({ runs }) => runs.every(isTuningRun) ? "tuning" : "main");
     document.getElementById("none").hidden = found.length > 0 || this.groups.length === 0;
     this.main.setContent(main, listColumns(main, false));

@@ -139,7 +139,8 @@ function chosenRuns() {
   const found = [...chosen].map(id => runs.get(id)).filter(Boolean).sort((a, b) => a.folder < b.folder ? -1 : 1);
   const order = findCommonStudy(found)?.runs ?? [];
   found.sort((a, b) => order.indexOf(a.id) - order.indexOf(b.id));
-  return arms(found).sort(([a], [b]) => (b.group === view.base) - (a.group === view.base)).flat();
+  const isBaseline = run => findComparedStudy() ? run.name === view.baseline : run.group === view.base;
+  return arms(found).sort(([a], [b]) => isBaseline(b) - isBaseline(a)).flat();
 }
 
 function lastRound(run) {
@@ -187,7 +188,7 @@ async function fetchMeans() {
   const averaged = view.seeds === "single" ? [] : groups.map(selectAveraged);
   const bySeed = some => Object.fromEntries(some.map(run => [run.seed, run.id]));
   const wanted = view.seeds === "difference" && charts.hasDifference(groups)
-    ? [["difference", { runs: bySeed(averaged[0]), minus: bySeed(averaged[1]) }]]
+    ? [["difference", { runs: bySeed(averaged[1]), minus: bySeed(averaged[0]) }]]
     : averaged.filter(some => some.length > 1).map(some => [some[0].group, { runs: bySeed(some) }]);
   const describe = body => JSON.stringify([body, Object.values({ ...body.minus, ...body.runs }).map(id => runs.get(id)?.final_hash)]);
   const outdated = wanted.filter(([id, body]) => meanRequests.get(id)?.key !== describe(body));

@@ -8,9 +8,11 @@ function seeds(number) {
   return `${number} ${number === 1 ? "seed" : "seeds"}`;
 }
 
-// Those runs of a group that are in its mean. Each of the others has its own curve.
+// Those runs of a group that are in its mean, one for each seed. Each of the others has its own curve.
 function selectAveraged(group) {
-  return group.filter(run => run.state === "complete" && experiments.rows[run.group]?.counted.includes(run.id));
+  const complete = group.filter(run => run.state === "complete");
+  const isCounted = run => experiments.rows[run.group]?.counted.includes(run.id);
+  return [...Map.groupBy(complete, run => run.seed).values()].map(same => same.find(isCounted) ?? same.at(-1));
 }
 
 // Returns null if the metric has no mean. kind: interval or range.

@@ -12,7 +12,7 @@ internal static class SiteTraining
     /// <param name="other">An obstacle that has nothing to do with the sites' training, or null.</param>
     /// <param name="runs">The runs of one arm.</param>
     /// <param name="baselines">The baseline's runs with the same seeds, in the same order.</param>
-    public static Obstacle? AddObstacle(Obstacle? other, IReadOnlyList<StudyRun> runs, IReadOnlyList<StudyRun> baselines)
+    public static Obstacle? AddObstacle(Obstacle? other, IReadOnlyList<ScoredRun> runs, IReadOnlyList<ScoredRun> baselines)
     {
         RunPair[] pairs = [.. runs.Zip(baselines, (run, baseline) => new RunPair(run, baseline))];
         var own = FindAbsentSites(pairs) ?? FindChangedSamples(pairs);
@@ -24,7 +24,7 @@ internal static class SiteTraining
     }
 
     /// <summary>Returns a note with the missed updates of each arm, if any site has missed one.</summary>
-    public static IEnumerable<string> DescribeMissedUpdates(ArmComparison comparison)
+    public static IEnumerable<string> DescribeMissedUpdates(ScoredSetting comparison)
     {
         var runs = comparison.Arms.SelectMany(comparison.RunsOf);
         if (runs.SelectMany(ListUpdates).All(site => site.Missed == 0))
@@ -33,7 +33,7 @@ internal static class SiteTraining
         yield return $"Sites missed updates for which they were selected, which can change the results: {string.Join("; ", counts)}.";
     }
 
-    private static string DescribeArm(string name, IReadOnlyList<StudyRun> runs)
+    private static string DescribeArm(string name, IReadOnlyList<ScoredRun> runs)
     {
         if (runs.All(run => run.Manifest.SiteUpdates is null))
             return $"none recorded for {name}";
@@ -59,7 +59,7 @@ internal static class SiteTraining
         return new("different sites", $"{sites} trained only one of them with {seeds}. Connect all sites, and {remedy}");
     }
 
-    private static string DescribeRepetition(StudyRun[] runs)
+    private static string DescribeRepetition(ScoredRun[] runs)
     {
         const string StartOver = "repeat the study with a new --out";
         if (runs.Length > MaxListed)
@@ -81,11 +81,11 @@ internal static class SiteTraining
             + "new --out");
     }
 
-    private static IEnumerable<ManifestSiteUpdates> ListUpdates(StudyRun run) => run.Manifest.SiteUpdates ?? [];
+    private static IEnumerable<ManifestSiteUpdates> ListUpdates(ScoredRun run) => run.Manifest.SiteUpdates ?? [];
 
-    private static IEnumerable<StudyRun> ListRuns(RunPair[] pairs) => pairs.SelectMany(pair => new[] { pair.Run, pair.Other });
+    private static IEnumerable<ScoredRun> ListRuns(RunPair[] pairs) => pairs.SelectMany(pair => new[] { pair.Run, pair.Other });
 
-    private static string NameSites(IEnumerable<int> clients, IEnumerable<StudyRun> runs)
+    private static string NameSites(IEnumerable<int> clients, IEnumerable<ScoredRun> runs)
     {
         var names = runs.SelectMany(run => run.Manifest.Sites ?? []).ToLookup(site => site.Client, site => site.Data[^1].Name);
         return ListItems("client", [.. clients.Distinct().Order().Select(NameSite)]);
@@ -103,7 +103,7 @@ internal static class SiteTraining
     }
 
     /// <summary>Two runs with the same seed.</summary>
-    private sealed record RunPair(StudyRun Run, StudyRun Other)
+    private sealed record RunPair(ScoredRun Run, ScoredRun Other)
     {
         public RunPair Swap() => new(Other, Run);
 
@@ -124,7 +124,7 @@ internal static class SiteTraining
                    select site.Client;
         }
 
-        private static IEnumerable<int> ListTrainers(StudyRun run) =>
+        private static IEnumerable<int> ListTrainers(ScoredRun run) =>
             ListUpdates(run).Where(site => site.Aggregated > 0).Select(site => site.Client);
 
         private static bool HasOtherSamples(ManifestSite site, ManifestSite other) => site.Data.Any(own =>

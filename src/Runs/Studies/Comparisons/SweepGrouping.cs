@@ -31,7 +31,7 @@ internal static partial class SweepGrouping
     /// <param name="axes">One or two keys, sections or recorded values.</param>
     /// <param name="options">How to compare them.</param>
     /// <exception cref="InputException">The experiments do not differ in an axis, or cannot be compared.</exception>
-    public static SweepComparison Compare(IReadOnlyList<Arm> experiments, IReadOnlyList<string> axes, ComparisonOptions options)
+    public static ArmComparison Compare(IReadOnlyList<Arm> experiments, IReadOnlyList<string> axes, ComparisonOptions options)
     {
         var keys = ReadKeys(experiments);
         string[] varied = [.. axes.Select(axis => KeyOf(axis, keys))];
@@ -52,8 +52,8 @@ internal static partial class SweepGrouping
         string[] order = [.. names.Distinct()];
         Arm[] sorted =
         [
-            .. arms.GroupBy(arm => arm.Setting).OrderBy(same => Setting.NumberOf(same.Key.Labels[0]) ?? FindGap(same))
-                .ThenBy(same => Setting.NumberOf(same.Key.Labels[^1]))
+            .. arms.GroupBy(arm => arm.Setting).OrderBy(same => Configuration.ParseNumber(same.Key.Labels[0]) ?? FindGap(same))
+                .ThenBy(same => Configuration.ParseNumber(same.Key.Labels[^1]))
                 .SelectMany(same => same.OrderBy(arm => Array.IndexOf(order, arm.Name))),
         ];
         return new(sorted, options with { Baseline = options.Baseline ?? (order.Length > 1 ? order[0] : null) })

@@ -5,7 +5,7 @@ namespace Starling.Runs.Studies.Comparisons;
 /// <param name="WithoutReadLabels">See <see cref="ManifestHashes.TestWithoutReadLabels"/>.</param>
 internal sealed record TestSetHashes(string? Whole, string? WithoutReadLabels)
 {
-    public static TestSetHashes FromRun(StudyRun run) => new(run.Manifest.Hashes.Test, run.Manifest.Hashes.TestWithoutReadLabels);
+    public static TestSetHashes FromRun(ScoredRun run) => new(run.Manifest.Hashes.Test, run.Manifest.Hashes.TestWithoutReadLabels);
 
     /// <summary>Whether both are the same test set. If both have read their labels, these must agree too.</summary>
     public bool Matches(TestSetHashes other) => Whole == other.Whole || AddsLabelsTo(other) || other.AddsLabelsTo(this);

@@ -6,9 +6,9 @@ internal static class UndefinedAuc
     private const string Column = "auc";
 
     /// <summary>Whether the measure is the AUC, and a run that requested it has none.</summary>
-    public static bool Affects(StudyRun run, Measure? measure)
+    public static bool Affects(ScoredRun run, Measure? measure)
     {
-        if (measure?.Column != Column || run.IsDiverged)
+        if (measure?.Metric.GlobalColumn != Column || run.IsDiverged)
             return false;
         return run.Requests(Column) && HasOnlyZeros(run) && run.ValuesOf(Column) is [.., null];
     }
@@ -29,7 +29,7 @@ internal static class UndefinedAuc
     }
 
     /// <exception cref="InputException">No tuning run has a result, because the AUC is undefined.</exception>
-    public static void RequireInTrials(IReadOnlyList<StudyRun> trials, Measure? measure)
+    public static void RequireInTrials(IReadOnlyList<ScoredRun> trials, Measure? measure)
     {
         if (trials.Any(run => Affects(run, measure)) && trials.All(run => run.IsDiverged || Affects(run, measure)))
         {
@@ -56,9 +56,9 @@ internal static class UndefinedAuc
     }
 
     // A resumed run may have zeros in its first rounds, and no value afterwards.
-    private static bool HasOnlyZeros(StudyRun run) => Array.TrueForAll(run.ValuesOf(Column), value => value is null or 0);
+    private static bool HasOnlyZeros(ScoredRun run) => Array.TrueForAll(run.ValuesOf(Column), value => value is null or 0);
 
-    private static ulong[] FindSeeds(IEnumerable<Arm> arms, Func<StudyRun, bool> matches) =>
+    private static ulong[] FindSeeds(IEnumerable<Arm> arms, Func<ScoredRun, bool> matches) =>
         [.. arms.SelectMany(arm => arm.Runs).Where(matches).Select(run => run.Seed).Distinct().Order()];
 
     private static string Explain(IReadOnlyList<ulong> seeds) =>

@@ -4,7 +4,7 @@ namespace Starling.Runs.Studies.Comparisons;
 internal static class ValuesWithUnits
 {
     /// <summary>Returns a number, or a duration or bit rate in its smallest unit. Returns null for other text.</summary>
-    public static double? ParseSize(string text) => Setting.NumberOf(text) ?? ParseWithUnit(text);
+    public static double? ParseSize(string text) => Configuration.ParseNumber(text) ?? ParseWithUnit(text);
 
     /// <summary>
     /// Returns the value that stands for each label of a mapping, such as 1Mbit for "constant (up 1Mbit, down 1Mbit)". Returns null unless

@@ -13,7 +13,7 @@ internal static class PlannedLosses
         // External clients have not said how many samples they have.
         PlannedArm[] known = [.. arms.Where(arm => arm.Experiment.Data.ExternalClients == 0)];
         var hasOneArm = arms.All(arm => arm.Name == arms[0].Name);
-        var measure = new Lazy<Measure?>(() => selected?.Metric ?? FindDefault(known[0].Experiment, load));
+        var measure = new Lazy<Measure?>(() => selected?.Metric ?? ScoredMeasure.Choose(load(known[0].Experiment)));
         return
             from arm in known
             let baseline = known.First(other => hasOneArm || other.Setting == arm.Setting)
@@ -44,11 +44,5 @@ internal static class PlannedLosses
         var isTuned = arm.Candidates[0].Values.Keys.Concat(baseline.Candidates[0].Values.Keys)
             .Any(key => unit is not null && (Configuration.IsIn(key, unit) || Configuration.IsIn(unit, key)));
         return unit is null || isTuned ? null : Comparability.DescribeOtherUnit(unit);
-    }
-
-    private static Measure? FindDefault(Experiment experiment, Func<Experiment, RunSetup> load)
-    {
-        string[] columns = [.. Measure.ColumnsOf(load(experiment))];
-        return Measure.All.FirstOrDefault(measure => columns.Contains(measure.Column) && measure.Judges(experiment.Data.Source));
     }
 }

@@ -53,7 +53,8 @@ internal sealed class StudyDefaults(string folder, StudyFile former, IReadOnlyLi
     public int? FindEvery(string arm, Experiment experiment)
     {
         var runs = ListRuns(arm, experiment) is [_, ..] own ? own : Runs;
-        return (int?)runs.Select(run => Setting.NumberOf(ReadValue(run, EvaluationDefaults.Every) ?? "")).Where(every => every > 0).Min();
+        var intervals = runs.Select(run => Configuration.ParseNumber(ReadValue(run, EvaluationDefaults.Every) ?? ""));
+        return (int?)intervals.Where(every => every > 0).Min();
     }
 
     // An arm that has not started follows the rest of its study. An added one has no runs to follow.

@@ -5,7 +5,7 @@ internal sealed class TuningRuns
 {
     private readonly PlannedArm[] _arms;
     private readonly List<PlannedRun>[] _trials;
-    private readonly Dictionary<PlannedRun, StudyRun> _ended = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<PlannedRun, ScoredRun> _ended = new(ReferenceEqualityComparer.Instance);
     private readonly ulong _seed;
     private readonly Measure? _measure;
 
@@ -35,7 +35,7 @@ internal sealed class TuningRuns
         foreach (var (run, folder) in runs.Zip(folders))
         {
             if (folder is not null)
-                _ended[run] = StudyRun.Read(folder);
+                _ended[run] = ScoredRun.Read(folder);
         }
 
         List<PlannedRun> added = [];
@@ -58,9 +58,9 @@ internal sealed class TuningRuns
     /// <summary>Returns the best candidate of each arm, once all runs have ended.</summary>
     public (Candidate Best, TuningResult? Tuning)[] Choose() => [.. _arms.Select((arm, i) => ChooseCandidate(arm, ListResults(i)))];
 
-    private StudyRun[] ListResults(int arm) => [.. _trials[arm].Select(trial => _ended[trial])];
+    private ScoredRun[] ListResults(int arm) => [.. _trials[arm].Select(trial => _ended[trial])];
 
-    private (Candidate Best, TuningResult? Tuning) ChooseCandidate(PlannedArm arm, StudyRun[] results)
+    private (Candidate Best, TuningResult? Tuning) ChooseCandidate(PlannedArm arm, ScoredRun[] results)
     {
         if (results.Length == 0)
             return (arm.Candidates[0], null);

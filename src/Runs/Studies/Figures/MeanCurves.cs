@@ -13,10 +13,10 @@ internal sealed class MeanCurves
     /// <param name="lines">The largest number of curves in a panel.</param>
     public MeanCurves(IReadOnlyList<ArmResult> results, int lines)
     {
-        var first = results[0].Comparison;
+        var first = results[0].Scores;
         Measure = first.Measure.IsFinalOnly ? Measure.TrainLoss : first.Measure.Metric;
         Budget = first.Measure.Goal?.Cost ?? first.Options.At;
-        if (first.Measure.UsesBudget && results.All(result => result.Comparison is { ScoresWholeRuns: true, HasTimeLimit: true }))
+        if (first.Measure.UsesBudget && results.All(result => result.Scores is { ScoresWholeRuns: true, HasTimeLimit: true }))
             Budget = Budget.Seconds;
         HasBands = lines <= MaxBands && results.Any(result => result.Row.Seeds >= MinSeedsOfBand);
         _curves = results.ToDictionary(result => result, Average);
@@ -51,13 +51,13 @@ internal sealed class MeanCurves
         // The steep start is cut off unless it is scored, so that late differences are visible.
         var late = from curve in _curves
                    from point in curve.Value
-                   where point.X > Math.Min(StudyRun.Late * curve.Value[^1].X, (1 - StudyRun.Late) * FindScoredEnd(curve.Key))
+                   where point.X > Math.Min(ScoredRun.Late * curve.Value[^1].X, (1 - ScoredRun.Late) * FindScoredEnd(curve.Key))
                    select point;
         var values = late.DefaultIfEmpty().SelectMany(point => new[] { point.Low, point.High });
 
         // On a logarithmic axis, a curve ends where it reaches 0.
         var ends = _curves.Select(curve => Math.Max(curve.Value.LastOrDefault().X, Measure.IsGeometric ? FindScoredEnd(curve.Key) : 0));
-        var budget = Budget.ToQuantity(Quantity.NameTime(_curves.Keys.First().Comparison.HasRealTime));
+        var budget = Budget.ToQuantity(Quantity.NameTime(_curves.Keys.First().Scores.HasRealTime));
         var y = StudyFigure.FitAxis(Measure, new("", Measure.Unit), values) with { Caption = "" };
         return new(frame, Axis.Fit(budget, [ends.Max()], tight: true), y);
     }
@@ -78,13 +78,13 @@ internal sealed class MeanCurves
     }
 
     /// <summary>Returns where the scoring of an arm ends on the horizontal axis.</summary>
-    public double FindScoredEnd(ArmResult result) => result.Comparison is { ScoresWholeRuns: false, Measure.UsesBudget: true }
-        ? result.Comparison.Most
-        : result.Comparison.Spent(result.Arm, Budget) ?? 0;
+    public double FindScoredEnd(ArmResult result) => result.Scores is { ScoresWholeRuns: false, Measure.UsesBudget: true }
+        ? result.Scores.Most
+        : result.Scores.Spent(result.Arm, Budget) ?? 0;
 
     private MeanPoint[] Average(ArmResult result)
     {
-        var runs = result.Comparison.RunsOf(result.Arm).Where(run => !result.Comparison.HasDiverged(run)).ToArray();
+        var runs = result.Runs.Where(run => !result.Scores.HasDiverged(run)).ToArray();
         var hasBand = HasBands && runs.Length >= MinSeedsOfBand;
         return
         [

@@ -4,7 +4,7 @@ namespace Starling.Runs.Studies.Figures;
 /// The learning curves of a sweep, 178 mm wide, with a panel for each setting and a line for each arm. With one arm, the values of the
 /// first key are the lines, and those of the second are the panels.
 /// </summary>
-internal sealed class SweepCurves(SweepComparison sweep)
+internal sealed class SweepCurves(ArmComparison sweep)
 {
     private const double Width = 505, Left = 34, Gap = 18, TitleHeight = 16, MaxNameWidth = 200;
     private const int MaxColumns = 4;

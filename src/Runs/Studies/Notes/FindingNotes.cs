@@ -13,9 +13,9 @@ internal static partial class FindingNotes
     ];
 
     /// <summary>Returns the notes, the most serious first. Advice on single runs is left out.</summary>
-    /// <param name="comparisons">The comparison of each setting.</param>
+    /// <param name="comparisons">The arms of each setting.</param>
     /// <param name="hasObstacle">Whether the table already says why an arm gets no verdict.</param>
-    public static IEnumerable<string> Collect(IReadOnlyList<ArmComparison> comparisons, bool hasObstacle)
+    public static IEnumerable<string> Collect(IReadOnlyList<ScoredSetting> comparisons, bool hasObstacle)
     {
         var all = from comparison in comparisons
                   from arm in comparison.Arms
@@ -32,7 +32,7 @@ internal static partial class FindingNotes
         return DescribeImbalance(comparisons[0], runs).Concat(notes);
     }
 
-    private static string Identify(RunFinding finding, StudyRun run)
+    private static string Identify(RunFinding finding, ScoredRun run)
     {
         // The wording of an observation depends on the run's numbers.
         if (Observation.All.Any(observation => observation.Name == finding.Topic))
@@ -66,7 +66,7 @@ internal static partial class FindingNotes
         return text;
     }
 
-    private static IEnumerable<string> DescribeImbalance(ArmComparison comparison, ArmRun[] runs)
+    private static IEnumerable<string> DescribeImbalance(ScoredSetting comparison, ArmRun[] runs)
     {
         var isPlain = !comparison.Options.HasSelectedMeasure && comparison.Measure.IsPlainAccuracy;
         if (isPlain && runs.Any(one => one.Run.Manifest.HasDominantClass))
@@ -79,7 +79,7 @@ internal static partial class FindingNotes
     [GeneratedRegex(@"(?<=^Client \d+) \(.*?\)(?= declined| was rejected)")]
     private static partial Regex TokenName();
 
-    private sealed record ArmRun(Arm Arm, StudyRun Run);
+    private sealed record ArmRun(Arm Arm, ScoredRun Run);
 
-    private sealed record Occurrence(Arm Arm, StudyRun Run, RunFinding Finding);
+    private sealed record Occurrence(Arm Arm, ScoredRun Run, RunFinding Finding);
 }

@@ -7,12 +7,12 @@ internal static class IdenticalTraining
     private const int MaxNamed = 6;
 
     /// <summary>Returns a note for each group of arms that agree.</summary>
-    public static IEnumerable<string> CompareArms(ArmComparison comparison) =>
+    public static IEnumerable<string> CompareArms(ScoredSetting comparison) =>
         from same in RunAgreement.FindGroups(comparison.Arms, comparison.RunsOf, comparison.Measure)
         select $"{JoinNames(same.Select(arm => arm.Name))} {Same}; check that the keys in which they differ take effect.";
 
     /// <summary>Returns a note for each group of settings in which an arm agrees with itself.</summary>
-    public static IEnumerable<string> CompareSettings(SweepComparison sweep) =>
+    public static IEnumerable<string> CompareSettings(ArmComparison sweep) =>
         from arm in sweep.Results.Select(result => result.Arm).GroupBy(arm => arm.Name)
         let trained = arm.DistinctBy(one => one.Setting.Without(one.UnusedKeys))
         from same in RunAgreement.FindGroups(trained, one => one.Runs, sweep.Measure)

@@ -16,7 +16,7 @@ internal static class TuningNotes
             select new ArmNote(arm, text);
     }
 
-    private static IEnumerable<string> Describe(TuningResult tuning, IReadOnlyList<StudyRun> runs, int mostListed)
+    private static IEnumerable<string> Describe(TuningResult tuning, IReadOnlyList<ScoredRun> runs, int mostListed)
     {
         foreach (var key in tuning.Chosen.Keys.Where(key => key != tuning.Edge))
         {

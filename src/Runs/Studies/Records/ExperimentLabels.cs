@@ -32,7 +32,7 @@ internal static class ExperimentLabels
     public static bool AreNumbered(IReadOnlyList<IReadOnlyDictionary<string, string>> arms) => LabelByKeys(arms) is null;
 
     /// <summary>Labels runs by name. Runs that share a name also get their algorithm, differing keys and seed, or else their id.</summary>
-    public static string[] ForRuns(IReadOnlyList<StudyRun> runs)
+    public static string[] ForRuns(IReadOnlyList<ScoredRun> runs)
     {
         var labels = runs.GroupBy(run => run.Manifest.Name).SelectMany(group => group.Zip(ForNamesakes([.. group]))).ToDictionary();
         return [.. runs.Select(run => labels[run])];
@@ -45,7 +45,7 @@ internal static class ExperimentLabels
         arms, [Name], [Algorithm], [Name, Algorithm],
         [Algorithm, .. Settings(Configuration.Contrasting(arms))], [Algorithm, .. Settings(Configuration.Differing(arms))]);
 
-    private static IEnumerable<string> ForNamesakes(StudyRun[] runs)
+    private static IEnumerable<string> ForNamesakes(ScoredRun[] runs)
     {
         var (name, keys) = (runs[0].Manifest.Name, Array.ConvertAll(runs, run => run.Keys));
         if (runs.Length == 1)

@@ -22,7 +22,7 @@ internal static class InputWarnings
     }
 
     /// <summary>Returns the warnings that the runs of an arm have in their manifests.</summary>
-    public static IEnumerable<string> ListRecorded(string arm, IEnumerable<StudyRun> runs) =>
+    public static IEnumerable<string> ListRecorded(string arm, IEnumerable<ScoredRun> runs) =>
         runs.SelectMany(run => run.Manifest.Inputs?.Warnings ?? []).Distinct().Take(MaxPerArm).Select(warning => $"{arm}: {warning}");
 
     // A run whose manifest has a warning explains itself.

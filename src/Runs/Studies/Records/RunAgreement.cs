@@ -10,9 +10,9 @@ internal static class RunAgreement
 
     /// <summary>Returns the groups of two or more items whose runs agree with every seed.</summary>
     /// <param name="runsOf">Returns an item's runs, in the same order of seeds for all items.</param>
-    public static T[][] FindGroups<T>(IEnumerable<T> items, Func<T, IReadOnlyList<StudyRun>> runsOf, Measure measure)
+    public static T[][] FindGroups<T>(IEnumerable<T> items, Func<T, IReadOnlyList<ScoredRun>> runsOf, Measure measure)
     {
-        List<(IReadOnlyList<StudyRun> Runs, List<T> Items)> groups = [];
+        List<(IReadOnlyList<ScoredRun> Runs, List<T> Items)> groups = [];
         foreach (var item in items)
         {
             var runs = runsOf(item);
@@ -26,11 +26,11 @@ internal static class RunAgreement
         return [.. groups.Where(group => group.Items.Count > 1).Select(group => group.Items.ToArray())];
     }
 
-    private static bool AgreeWithEverySeed(IReadOnlyList<StudyRun> some, IReadOnlyList<StudyRun> others, Measure measure) =>
+    private static bool AgreeWithEverySeed(IReadOnlyList<ScoredRun> some, IReadOnlyList<ScoredRun> others, Measure measure) =>
         some.Count > 0 && some.Count == others.Count && some.Zip(others).All(pair => Agree(pair.First, pair.Second, measure));
 
     // A key that changes only the simulated time, or only the cost that is measured, has done its job.
-    private static bool Agree(StudyRun run, StudyRun other, Measure measure)
+    private static bool Agree(ScoredRun run, ScoredRun other, Measure measure)
     {
         if (run.Seed != other.Seed || run.Rounds != other.Rounds || run.IsDiverged || other.IsDiverged)
             return false;

@@ -31,9 +31,9 @@ internal sealed record Setting(IReadOnlyDictionary<string, string> Values)
         }
     }
 
-    /// <summary>A value as a finite number, or null.</summary>
-    public static double? NumberOf(string value) =>
-        double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number) ? number : null;
+    /// <summary>Returns the label of each key, as a number if it is one, for JSON.</summary>
+    public Dictionary<string, object> ListTypedValues() =>
+        Values.Keys.Zip(Labels, (key, label) => (key, (object?)Configuration.ParseNumber(label) ?? label)).ToDictionary();
 
     /// <summary>The name of an arm in this setting, such as "fedavg (alpha 0.1)".</summary>
     public string Qualify(string arm) => Values.Count == 0 ? arm : $"{arm} ({this})";

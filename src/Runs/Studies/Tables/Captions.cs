@@ -12,30 +12,32 @@ internal static class Captions
         var seeds = comparison.Rows.Max(row => row.Seeds);
         if (comparison.Rows.All(row => row.Diverged == row.Seeds))
             return AllDiverged;
-        var first = DescribeScore([comparison]);
+        var setting = comparison.Scores[0];
+        var first = DescribeScore([setting]);
         if (seeds == 1)
             return first + SingleSeed;
         var compared = comparison.Measure.IsGeometric ? "Ratios" : "Differences";
         var paired = comparison.Arms.Count == 1
             ? ""
             : $" {compared} are paired by seed. {DescribeConfidence(comparison.Arms.Count - 1, comparison.Level)}";
-        var target = comparison is { Target: null } or { Measure.Goal: not null }
+        var target = setting is { Target: null } or { Measure.Goal: not null }
             ? ""
-            : $" \"to {numbers.Target}\": median {(comparison.HasTimeLimit ? "time" : "rounds")} to reach it.";
-        var hasUnscoredRounds = !comparison.HasEarlyStops && comparison.Arms.Any(comparison.OutlastsBudget);
+            : $" \"to {numbers.Target}\": median {(setting.HasTimeLimit ? "time" : "rounds")} to reach it.";
+        var hasUnscoredRounds = !setting.HasEarlyStops && setting.Arms.Any(setting.OutlastsBudget);
         var costs = hasUnscoredRounds ? " The costs and the rounds to the target cover whole runs." : "";
         return $"{first}, {DescribeSpread(comparison.Measure, seeds)}.{paired}{target}{costs}";
     }
 
     /// <param name="hasDifferences">Whether the table shows them, or only the verdicts.</param>
-    public static string DescribeSweep(SweepComparison sweep, bool hasDifferences)
+    public static string DescribeSweep(ArmComparison sweep, bool hasDifferences)
     {
-        if (sweep.Scored is not [_, ..] scored)
+        ScoredSetting[] scored = [.. sweep.Results.Where(one => one.Row.Diverged < one.Row.Seeds).Select(one => one.Scores).Distinct()];
+        if (scored.Length == 0)
             return AllDiverged;
         var first = DescribeScore(scored);
-        if (sweep.Seeds == 1)
+        if (sweep.Seeds.Count == 1)
             return first + SingleSeed;
-        var results = $"{first}, {DescribeSpread(sweep.Measure, sweep.Seeds)}.";
+        var results = $"{first}, {DescribeSpread(sweep.Measure, sweep.Seeds.Count)}.";
         if (sweep.Names.Any(sweep.IsConstant))
             results += $" Empty cells repeat the first, because {sweep.Settings[0].Names[0]} does not apply to that arm.";
         if (sweep.Family == 0)
@@ -45,7 +47,7 @@ internal static class Captions
             : "Differences are paired by seed, with confidence intervals [±]";
         return hasDifferences
             ? $"{results} {compared} and the verdicts ▲ (better) and ▼ (worse). {DescribeConfidence(sweep.Family, sweep.Level)}"
-            : $"{results} An up or down triangle marks a result that is significantly better or worse than {sweep.BaselineTitle} "
+            : $"{results} An up or down triangle marks a result that is significantly better or worse than {sweep.Baseline.Title} "
                 + $"(paired t tests, Holm, {NumberFormat.Level(1 - sweep.Level)}), and a question mark one that cannot be compared.";
     }
 
@@ -61,7 +63,7 @@ internal static class Captions
         ? $"with the geometric mean ×/÷ standard deviation of {seeds} seeds"
         : $"± standard deviation over {seeds} seeds";
 
-    private static string DescribeScore(ArmComparison[] settings)
+    private static string DescribeScore(ScoredSetting[] settings)
     {
         var measure = settings[0].Measure;
         if (measure.Goal is { } goal)
@@ -79,7 +81,7 @@ internal static class Captions
         return $"{measure.Heading}{(measure.IsShare ? " in %" : "")}: {part} {budget}";
     }
 
-    private static string DescribeBudget(ArmComparison comparison)
+    private static string DescribeBudget(ScoredSetting comparison)
     {
         var most = comparison.Most;
         var scored = comparison.ScoresWholeRuns ? comparison.Arms.SelectMany(comparison.RunsOf) : comparison.RunsOf(comparison.Cheapest);

@@ -9,7 +9,7 @@ internal static class CostCells
 
     /// <summary>Returns the cost of whole runs as a multiple of the baseline's, or null if it is unknown.</summary>
     public static double? FindRatio(ArmResult result, ArmResult? baseline, Budget budget) =>
-        baseline?.Comparison.Spent(baseline.Arm, budget) is > 0 and var spent ? result.Comparison.Spent(result.Arm, budget) / spent : null;
+        baseline?.Scores.Spent(baseline.Arm, budget) is > 0 and var spent ? result.Scores.Spent(result.Arm, budget) / spent : null;
 
     public static string FormatRatio(double? ratio) => ratio switch
     {
@@ -22,17 +22,16 @@ internal static class CostCells
     /// Returns an arm's difference from the baseline within the smaller of their costs. It is null unless they are scored after different
     /// rounds, without a common time limit.
     /// </summary>
-    public static string? FormatAtEqualCost(ArmResult result, Budget budget, StudyNumbers numbers)
+    public static string? FormatAtEqualCost(ArmPair? pair, Budget budget, StudyNumbers numbers)
     {
-        var comparison = result.Comparison;
-        var baseline = comparison.Results[0];
-        var hasOtherRounds = ArmComparison.AreUnequal(FindRatio(result, baseline, Budget.Rounds), 1);
-        if (!hasOtherRounds || comparison is not { ScoresWholeRuns: true, HasTimeLimit: false, Measure.UsesBudget: true })
+        if (pair is not { IsInOneSetting: true, Own.Scores: { ScoresWholeRuns: true, HasTimeLimit: false, Measure.UsesBudget: true } })
             return null;
-        if (FindRatio(result, baseline, budget) is not (> 0 and var ratio) || result.Row.Obstacle is not null)
+        var (own, baseline) = pair;
+        if (!ScoredSetting.AreUnequal(FindRatio(own, baseline, Budget.Rounds), 1))
             return null;
-        var differences = comparison.Differences(budget, ratio > 1 ? baseline.Arm : result.Arm);
-        var difference = comparison.Arms.Skip(1).Zip(differences).First(pair => pair.First.Name == result.Arm.Name).Second;
+        if (FindRatio(own, baseline, budget) is not (> 0 and var ratio) || own.Row.Obstacle is not null)
+            return null;
+        var difference = pair.SubtractWithin(new(budget, ratio > 1 ? baseline.Arm : own.Arm));
         return difference is null ? NumberFormat.Missing : numbers.Signed(difference, withInterval: false);
     }
 }

@@ -11,10 +11,11 @@ internal sealed class OtherMetrics
     {
         var runs = results.SelectMany(result => result.Arm.Runs).ToArray();
         var compared = results[0].Row.Measure.Metric;
-        var others = Measure.SelectRequested(runs.SelectMany(run => run.Evaluated).Distinct())
-            .Where(one => one.Column != compared.Column && one.OfNodes != compared);
+        var others = Measure.SelectRequested([.. runs.SelectMany(run => run.Evaluated).Distinct()])
+            .Where(one => one.OfNodes != compared).Select(one => ScoredMeasure.Choose(runs, one)!).Distinct()
+            .Where(one => one.Column != compared.Column);
         AddTable("other metrics", others.Select(measure =>
-            CreateColumn(measure.Title, result => FormatCell(result.Comparison.ScoreOther(result.Arm, measure), measure))));
+            CreateColumn(measure.Title, result => FormatCell(result.Scores.ScoreOther(result.Arm, measure), measure))));
 
         var sites = runs.SelectMany(run => run.Manifest.Sites ?? []).Where(site => site.Metrics.Count > 0).DistinctBy(site => site.Client);
         if (SiteScores.IsFromSites(compared, runs[0]) && sites.Count() <= MaxSites)

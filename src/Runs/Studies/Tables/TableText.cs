@@ -43,7 +43,7 @@ internal static class TableText
         notes.SelectMany(note => LineWrapping.WrapProse(note, width, indent: 2));
 
     /// <summary>Joins the lines of some tables, the notes and the caption.</summary>
-    public static string AppendNotes(IEnumerable<IEnumerable<string>> parts, IStudyTable table, int width = ProseWidth) =>
+    public static string AppendNotes(IEnumerable<IEnumerable<string>> parts, StudyTable table, int width = ProseWidth) =>
         JoinParagraphs([.. parts, WrapNotes(table.Notes, width), LineWrapping.WrapProse(table.Caption, width, indent: 0)]);
 
     public static string JoinParagraphs(IEnumerable<IEnumerable<string>> paragraphs)

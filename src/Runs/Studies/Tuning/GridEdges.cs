@@ -19,12 +19,12 @@ internal static class GridEdges
             var (outer, inner) = FindEdge(tuning, key, keys)!.Value;
             var text = (outer * outer / inner).ToString("g3", CultureInfo.InvariantCulture);
             var added = arm.Distinct.Where(one => one.WidenedKey == key).DistinctBy(one => one.Values[key]).Count();
-            if (added == MaxAdded || Setting.NumberOf(text) is not { } next || next == 0 || (next - outer) * (outer - inner) <= 0)
+            if (added == MaxAdded || Configuration.ParseNumber(text) is not { } next || next == 0 || (next - outer) * (outer - inner) <= 0)
                 continue;
             return
             [
                 .. from one in arm.Distinct
-                   where Setting.NumberOf(one.Values[key]) == outer
+                   where Configuration.ParseNumber(one.Values[key]) == outer
                    let values = new Dictionary<string, string>(one.Values) { [key] = text }
                    select new Candidate(values, one.Experiment.With(key, next)) { WidenedKey = key },
             ];
@@ -40,10 +40,10 @@ internal static class GridEdges
     /// <param name="keys">The keys of the arm's experiment, which select the kinds of its sections.</param>
     public static (double Outer, double Inner)? FindEdge(TuningResult tuning, string key, IReadOnlyDictionary<string, string> keys)
     {
-        var values = tuning.Tried.Select(tried => Setting.NumberOf(tried.Values[key])).Distinct().Order().ToArray();
-        if (values.Length < 2 || values.Contains(null) || Setting.NumberOf(tuning.Chosen[key]) is not { } chosen)
+        var values = tuning.Tried.Select(tried => Configuration.ParseNumber(tried.Values[key])).Distinct().Order().ToArray();
+        if (values.Length < 2 || values.Contains(null) || Configuration.ParseNumber(tuning.Chosen[key]) is not { } chosen)
             return null;
-        if (tuning.ListTwinsOfChosen().Any(twin => Setting.NumberOf(twin.Values[key]) != chosen))
+        if (tuning.ListTwinsOfChosen().Any(twin => Configuration.ParseNumber(twin.Values[key]) != chosen))
             return null;
 
         // The range of a plug-in's option is not known here, but few can be negative.

@@ -8,10 +8,10 @@ internal static class StoredResults
 {
     /// <summary>Returns one sentence for each missing file and each mismatch.</summary>
     /// <param name="folder">The study directory.</param>
-    /// <param name="results">The results computed from the recorded rounds.</param>
-    public static IEnumerable<string> ErrorsIn(string folder, IReadOnlyList<ArmResult> results)
+    /// <param name="comparison">The results computed from the recorded rounds.</param>
+    public static IEnumerable<string> ErrorsIn(string folder, ArmComparison comparison)
     {
-        var csv = new StudyCsv(results);
+        var csv = new StudyCsv(comparison);
         var expected = new Dictionary<string, string> { ["table.csv"] = csv.Arms(), ["runs.csv"] = csv.Runs() };
         foreach (var name in StudyPackage.Results)
         {

@@ -42,6 +42,8 @@ internal static class StudyPackage
                 var from = new RunFolder(Path.Combine(folder, run.Folder));
                 foreach (var path in new[] { from.Experiment, from.Manifest, from.Metrics })
                     Add(zip, $"{run.Folder}/{Path.GetFileName(path)}", path);
+                if (File.Exists(from.In(RunColumns.PersonalFile)))
+                    Add(zip, $"{run.Folder}/{RunColumns.PersonalFile}", from.In(RunColumns.PersonalFile));
                 var manifest = Manifest.Read(from.Manifest);
                 manifests.Add(manifest);
                 if (ArmObjectives.FindClientTable(from.Path, manifest) is { } clients)

@@ -111,12 +111,12 @@ public sealed class EvaluationDefaultsTests : IDisposable
     public void AComparison_ScoresOnlyTheLastRowOfEstimates_AndGivesNoTarget()
     {
         Run[] runs = [Train("rounds=8", "name=a"), Train("rounds=8", "name=b", "local.learning_rate=0.1", "data.loss_samples=all")];
-        var arms = Arm.GroupRuns([.. runs.Select(run => StudyRun.Read(run.Folder))], out _);
+        var arms = Arm.GroupRuns([.. runs.Select(run => ScoredRun.Read(run.Folder))], out _);
 
         var comparison = new ArmComparison(arms, new() { Measure = Measure.TrainLoss });
 
         Assert.Equal(runs.Select(run => run.Rounds[^1].TrainLoss), comparison.Rows.Select(row => row.Mean));
-        Assert.Null(comparison.Target);
+        Assert.Null(comparison.Scores[0].Target);
         var failure = Assert.Throws<InputException>(() => new ArmComparison(arms, new() { Measure = Measure.Parse("rounds_to:train_loss=2") }));
         Assert.Contains("--set data.loss_samples=all", failure.Message);
     }

@@ -44,7 +44,7 @@ public sealed partial class DefaultsTests
            select line,
     ];
 
-    private static bool IsEqual(string one, string other) => one == other || (one, other) is ("false", "null") || Setting.NumberOf(one) is { } number && number == Setting.NumberOf(other);
+    private static bool IsEqual(string one, string other) => one == other || (one, other) is ("false", "null") || Configuration.ParseNumber(one) is { } number && number == Configuration.ParseNumber(other);
 
     // A default that depends on other keys is described in words, in brackets.
     private static List<string> ListDeclared(JsonNode? node, string key, string kinds)

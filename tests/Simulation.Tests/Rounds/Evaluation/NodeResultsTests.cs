@@ -112,7 +112,7 @@ public sealed class NodeResultsTests : IDisposable
     {
         string? Choose(string measure, string algorithm, params string[] sets)
         {
-            string[] columns = [.. Measure.ColumnsOf(ExperimentSetup.Load(Digits.Of(algorithm, sets)))];
+            string[] columns = [.. RunMetrics.Plan(ExperimentSetup.Load(Digits.Of(algorithm, sets))).Columns];
             return Measure.Parse(measure).ErrorFor("a", columns) ?? Measure.Parse(measure).ChooseColumn(columns.Contains);
         }
 

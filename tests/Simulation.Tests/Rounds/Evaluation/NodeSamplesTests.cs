@@ -46,7 +46,7 @@ public sealed class NodeSamplesTests : IDisposable
         var all = Run();
         var few = Run(Sampled);
         static object ListOthers(RoundRecord record) => (record.StateHash, record.TrainLoss, record.TestAccuracy, record.ConsensusDistance);
-        Obstacle? Compare(string column) => Comparability.Between(Measure.Parse(column), StudyRun.Read(few.Directory), StudyRun.Read(all.Directory), []);
+        Obstacle? Compare(string column) => Comparability.Between(Measure.Parse(column), ScoredRun.Read(few.Directory), ScoredRun.Read(all.Directory), []);
 
         Assert.Equal(all.Records.Select(ListOthers), few.Records.Select(ListOthers));
         Assert.NotEqual(all.Records[^1].MeanNodeAccuracy, few.Records[^1].MeanNodeAccuracy);

@@ -16,7 +16,7 @@ public sealed class RoundCostTests : IDisposable
     public void DiscardedUploads_CostAsMuchAsAggregatedOnes()
     {
         var run = _runs.Run("fedavg", EqualClients, Devices, Network, "schedule.wait_for=2");
-        var study = StudyRun.Read(run.Directory);
+        var study = ScoredRun.Read(run.Directory);
 
         Assert.Equal(new RoundCost(new(2 * Dense, 4 * Dense), new(2 * Dense, 4 * Dense), null, new(2 * 48, 4 * 48)), run.Records[0].Cost);
         Assert.Equal(5 * 12 * Dense, study.Total(Budget.Bytes));

@@ -12,10 +12,11 @@ public sealed class RunComparisonTests : IDisposable
         var directory = Run("fedavg");
         Write(directory, Row(1, 2.0, 0.5, 100, 10), Row(2, null, null, 100, 10), Row(3, 1.5, 0.9, 100, 30), Row(4, 1.75, 0.8, 200, 40));
         var comparison = RunComparison.Load([directory], target: 0.85);
-        var row = Assert.Single(comparison.Rows);
-        Assert.Equal((0.8, 0.8, 0.9), (row.Result, row.FindLast(Measure.Accuracy), row.FindBest(Measure.Accuracy)));
-        Assert.Equal(("digits", 1.75, 590L), (row.Label, row.FindLast(Measure.TrainLoss), row.Bytes));
-        Assert.Equal((3, 1, 350L, null), (row.RoundsToTarget, row.LastRoundBelow, row.BytesToTarget, row.SecondsToTarget));
+        var run = Assert.Single(comparison.Runs);
+        var cost = run.FindTarget(Measure.Accuracy, comparison.Target)!;
+        Assert.Equal((0.8, 0.8, 0.9), (comparison.FindResult(run), run.FindLast(Measure.Accuracy), run.FindBest(Measure.Accuracy)));
+        Assert.Equal((3, 1, 350.0, null), (cost.Round, cost.LastRoundBelow, cost.FindSpent(Budget.Bytes), cost.FindSpent(Budget.Seconds)));
+        Assert.Equal(["digits", "4", "80.0 %", "80.0 %", "90.0 %", "1.75", "590 B", "≤ 3", "≤ 350 B"], Assert.Single(comparison.Table));
     }
 
     [Fact]
@@ -26,7 +27,7 @@ public sealed class RunComparisonTests : IDisposable
         Write(two, Row(1, 1, 0.5, 1, 2), Row(2, 1, 0.984, 4, 8));
         var comparison = RunComparison.Load([one, two]);
         Assert.Equal(0.93, comparison.Target);
-        Assert.Equal([(1, 16L), (2, 15L)], comparison.Rows.Select(row => (row.RoundsToTarget!.Value, row.BytesToTarget!.Value)));
+        Assert.Equal([("1", "16 B"), ("2", "15 B")], comparison.Table.Select(row => (row[7], row[8])));
         Assert.Contains("bytes to 93 %", comparison.Columns);
     }
 
@@ -36,7 +37,6 @@ public sealed class RunComparisonTests : IDisposable
         var directory = Run("fedavg");
         Write(directory, Row(1, 1, 0.5, 8, 8));
         var comparison = RunComparison.Load([directory], target: 0.99);
-        Assert.Null(Assert.Single(comparison.Rows).RoundsToTarget);
         Assert.Equal(["digits", "1", "50.0 %", "50.0 %", "50.0 %", "1", "16 B", "–", "–"], Assert.Single(comparison.Table));
         Assert.Equal(9, comparison.Columns.Count);
     }
@@ -60,8 +60,8 @@ public sealed class RunComparisonTests : IDisposable
         var directory = Run("dfedavg");
         Write(directory, Row(1, 1, 0.5, 8, 8), Row(2, 1, 0.9, 8, 8));
 
-        var row = Assert.Single(RunComparison.Load([directory], target: 0.9).Rows);
-        Assert.Equal((16L, 16L), (row.Bytes, row.BytesToTarget));
+        var row = Assert.Single(RunComparison.Load([directory], target: 0.9).Table);
+        Assert.Equal(("16 B", "16 B"), (row[6], row[8]));
     }
 
     [Fact]
@@ -97,12 +97,12 @@ public sealed class RunComparisonTests : IDisposable
         var damaged = Run("fedavg");
         File.WriteAllText(Path.Combine(damaged, "metrics.csv"), "no table");
         var missing = Path.Combine(_folder.Path, "missing");
-        var faults = Assert.Throws<InputException>(() => RunComparison.Load([good, missing, damaged, good], target: 2)).Faults;
-        Assert.Equal(4, faults.Count);
+        var faults = Assert.Throws<InputException>(() => RunComparison.Load([good, missing, damaged, good])).Faults;
+        Assert.Equal(3, faults.Count);
         Assert.StartsWith(missing, faults[0]);
         Assert.StartsWith(damaged, faults[1]);
         Assert.Contains("listed twice", faults[2]);
-        Assert.Contains("2 is not a valid accuracy", faults[3]);
+        Assert.Contains("2 is not a valid accuracy", Assert.Throws<InputException>(() => RunComparison.Load([good], target: 2)).Message);
     }
 
     [Fact]
@@ -115,13 +115,13 @@ public sealed class RunComparisonTests : IDisposable
         var lines = XElement.Load(svg).Descendants().Where(e => e.Name.LocalName == "title").Select(name => name.ElementsAfterSelf().First()).ToArray();
         Assert.Equal((4 * 3) + 1, lines.Length);
         Assert.All(lines, line => Assert.Equal(5, line.Attribute("points")!.Value.Split(' ').Length));
-        Assert.All(comparison.Rows, row => Assert.Contains($"<td>{row.Label}</td>", File.ReadAllText(html)));
+        Assert.All(comparison.Table, row => Assert.Contains($"<td>{row[0]}</td>", File.ReadAllText(html)));
     }
 
     public void Dispose() => _folder.Dispose();
 
     private static IEnumerable<string> LabelsOf(params string[] directories) =>
-        RunComparison.Load(directories).Rows.Select(row => row.Label);
+        RunComparison.Load(directories).Table.Select(row => row[0]);
 
     private static RoundRecord Row(int round, double? loss, double? accuracy, long up, long down) =>
         new() { Round = round, TrainLoss = loss, TestAccuracy = accuracy, BytesUp = up, BytesDown = down };

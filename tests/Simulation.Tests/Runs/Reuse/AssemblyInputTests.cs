@@ -57,7 +57,7 @@ public sealed class AssemblyInputTests : IDisposable
         var stored = StoredRun.Read(folder)!;
 
         Assert.Equal(reason, check.IsUnchanged(stored) ? null : Assert.Single(check.ListReasons(stored)));
-        StudyRun[] seeds = [StudyRun.Read(run.Folder), StudyRun.Read((experiment with { Seed = 9 }).Run().Folder)];
+        ScoredRun[] seeds = [ScoredRun.Read(run.Folder), ScoredRun.Read((experiment with { Seed = 9 }).Run().Folder)];
         Assert.Equal(reason is null ? 1 : 2, Arm.GroupRuns(seeds, out _).Count);
         var verified = Stored.Verify(run.Folder, catalogue: _catalogue);
         Assert.Equal(reason is not null, verified.Notes.Any(note => note.Contains("changed since this run started")));

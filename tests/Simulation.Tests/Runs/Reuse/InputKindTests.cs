@@ -60,8 +60,8 @@ public sealed class InputKindTests : IDisposable
         var runs = ReadArms()[1].Runs;
         var folder = new RunFolder(runs[0].Folder);
         row.Change(runs[0].Manifest).Write(folder.Manifest);
-        var changed = StudyRun.Read(folder.Path);
-        var original = StudyRun.From("original", runs[0].Manifest, runs[0].ExperimentText, MetricsCsv.Read(folder.Metrics));
+        var changed = ScoredRun.Read(folder.Path);
+        var original = ScoredRun.From("original", runs[0].Manifest, runs[0].ExperimentText, MetricsCsv.Read(folder.Metrics));
 
         Assert.Equal(kind, Assert.Single(changed.Inputs.ListChanges(original.Inputs)).Kind);
         Assert.Equal(row.Name is null ? [] : [$"{row.Name} changed"], project.Plan("study").Forecast(CancellationToken.None).Reasons);
@@ -85,11 +85,11 @@ public sealed class InputKindTests : IDisposable
         AssertRows(areSeparate: true, run, CreateRun(seed: 0, "b"));
         AssertRows(areSeparate: false, run, CreateRun(seed: 1, "b"));
 
-        static StudyRun CreateRun(int seed, string hash) =>
-            StudyRun.Diverged($"{seed}{hash}", $"name: task\nseed: {seed}\nmodel:\n  kind: Task\n  base_sha256: {hash}\n", []);
+        static ScoredRun CreateRun(int seed, string hash) =>
+            ScoredRun.Diverged($"{seed}{hash}", $"name: task\nseed: {seed}\nmodel:\n  kind: Task\n  base_sha256: {hash}\n", []);
     }
 
-    private static void AssertRows(bool areSeparate, params StudyRun[] runs)
+    private static void AssertRows(bool areSeparate, params ScoredRun[] runs)
     {
         var listed = runs.Select(run =>
             ListedRun.From(run.Folder, run.Folder, "complete", run.ExperimentText, RunCurves.None) with { Inputs = run.Inputs });

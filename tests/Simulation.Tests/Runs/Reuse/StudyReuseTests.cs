@@ -87,7 +87,7 @@ public sealed class StudyReuseTests : IDisposable
         await RunAsync((project with { Weights = 1, Seeds = 1 }).Plan("study"));
         var folders = Directory.GetDirectories(_folder["old/fedavg"]).Concat(Directory.GetDirectories(_folder["study/fedavg"]));
 
-        var arms = Arm.GroupRuns([.. folders.Select(StudyRun.Read)], out _);
+        var arms = Arm.GroupRuns([.. folders.Select(ScoredRun.Read)], out _);
 
         Assert.Equal([3, 1], arms.Select(arm => arm.Runs.Count));
         Assert.Equal("the initial parameters", Assert.Single(ArmDifferences.Find(arms)).Name);
@@ -101,7 +101,7 @@ public sealed class StudyReuseTests : IDisposable
         await RunAsync((project with { Settings = 1 }).Plan("study"));
         await RunAsync((project with { Code = 1, Seeds = 2 }).Plan("study"));
 
-        var arms = Arm.GroupRuns([.. ListManifests().Select(path => StudyRun.Read(Path.GetDirectoryName(path)!))], out var notes);
+        var arms = Arm.GroupRuns([.. ListManifests().Select(path => ScoredRun.Read(Path.GetDirectoryName(path)!))], out var notes);
 
         Assert.Equal(["fedavg 2", "mine 1", "mine 1", "mine 2"], arms.Select(arm => $"{arm.Keys["algorithm.name"]} {arm.Runs.Count}").Order());
         Assert.Empty(notes);

@@ -11,7 +11,7 @@ internal sealed class StudyFolder : IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>A run with one accuracy per round, NaN if it was not evaluated. Its training loss is 1 − accuracy.</summary>
-    public StudyRun Run(
+    public ScoredRun Run(
         string algorithm, ulong seed, double[] accuracies, long bytes = 100, string status = "complete", string keys = "",
         Func<Manifest, Manifest>? change = null)
     {
@@ -37,7 +37,7 @@ internal sealed class StudyFolder : IDisposable
             Round = i + 1, TestAccuracy = accuracy, TrainLoss = 1 - accuracy, BytesUp = bytes, BytesDown = 0, StateHash = "hash",
             Gradients = 50,
         })]).Dispose();
-        return StudyRun.Read(folder.Path);
+        return ScoredRun.Read(folder.Path);
     }
 
     public Arm Arm(string algorithm, double[] results, long bytes = 100) =>

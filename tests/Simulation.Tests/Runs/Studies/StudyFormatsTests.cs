@@ -23,7 +23,7 @@ public sealed class StudyFormatsTests : IDisposable
         Assert.Contains("\n'=1+1,1,complete,", Read("runs.csv"));
         Assert.Contains("| \\*a\\*\\_b\\_\\|\"c\" |", Read("table.md"));
         Assert.Contains("| \\[old] fedavgm |", Read("table.md"));
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
     }
 
     [LatexFact]

@@ -29,7 +29,7 @@ public sealed class CommonStopTests : IDisposable
         Assert.Equal(("15.3 (13.4 to 17.4)", "worse"), (table.Comparison.Rows[1].Ratio!.ToString(), table.Comparison.Rows[1].Verdict));
         Assert.Contains("of 36 rounds,", new StudyTable(new(arms, new() { Measure = Measure.Accuracy })).Caption);
         StudyResults.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
     }
 
     [Fact]
@@ -50,10 +50,10 @@ public sealed class CommonStopTests : IDisposable
         Arm[] arms = [CreateArm("a", 40, 36, 42), CreateArm("a", 580, 580, 640)];
         var settings = arms.Select((arm, i) => arm with { Setting = new(new Dictionary<string, string> { ["local.steps"] = $"{i + 1}" }) });
 
-        var table = new SweepTable(new([.. settings], new()));
+        var table = new StudyTable(new([.. settings], new()));
 
         Assert.Equal("Rounds to 97 % against local.steps", table.Figure().Title);
-        Assert.Equal("15.3 (13.4 to 17.4)", table.Sweep.Results[1].Row.Ratio!.ToString());
+        Assert.Equal("15.3 (13.4 to 17.4)", table.Results[1].Row.Ratio!.ToString());
     }
 
     // At the level 0.05/2, t is 6.205, so the logarithms are 2.7258 ± 0.1888.
@@ -70,7 +70,7 @@ public sealed class CommonStopTests : IDisposable
 
     private Arm CreateArm(string name, params int[] rounds) => new(name, [.. rounds.Select((count, i) => CreateRun(i + 1, count, 0.98))]);
 
-    private StudyRun CreateRun(int seed, int rounds, double last) => _folder.Run(
+    private ScoredRun CreateRun(int seed, int rounds, double last) => _folder.Run(
         "fedavg", (ulong)seed, [.. Enumerable.Range(1, rounds - 1).Select(round => round / 1000.0), last],
         keys: "evaluation:\n  stop_at_accuracy: 0.97\n");
 }

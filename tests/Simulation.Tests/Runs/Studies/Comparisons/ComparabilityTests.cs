@@ -17,7 +17,7 @@ public sealed class ComparabilityTests : IDisposable
 
         var table = new StudyTable(new([Arm("a", 0.5, common), Arm("b", 0.7, keys + common.Replace("data:\n", ""))], new()));
 
-        Assert.Equal(expected, Assert.Single(table.Differences).Describe(table.Comparison.Arms));
+        Assert.Equal(expected, Assert.Single(ArmDifferences.FindForTable(table.Comparison)).Describe(table.Comparison.Arms));
         Assert.Empty(table.Notes);
         Assert.Equal("better", table.Comparison.Rows[1].Verdict);
     }
@@ -171,7 +171,7 @@ public sealed class ComparabilityTests : IDisposable
         Assert.NotNull(row.Mean);
         Assert.All([table.ToString(), table.Markdown(), table.Latex(), ComparedArms.FromTable(table).Arms[1].Cells[3]], text => Assert.Contains(reason, text));
         StudyResults.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
         return table;
     }
 

@@ -30,10 +30,10 @@ public sealed class GeometricMeasureTests : IDisposable
         Assert.Contains("×15.3 (13.4 to 17.4)  worse", table.ToString());
         Assert.Contains("×0.065 (0.057 to 0.075)  better", swapped.ToString());
         Assert.Equal(1, table.Comparison.Rows[1].Ratio!.Low!.Value * swapped.Comparison.Rows[1].Ratio!.High!.Value, 12);
-        Assert.Matches(@",ratio,ratio_low,ratio_high\n.*,,,\n.*,,,,0.95,worse,.*,15\.26\d+,13\.39\d+,17\.40\d+\n", new StudyCsv(table.Results).Arms());
+        Assert.Matches(@",ratio,ratio_low,ratio_high\n.*,,,\n.*,,,,0.95,worse,.*,15\.26\d+,13\.39\d+,17\.40\d+\n", new StudyCsv(table.Comparison).Arms());
         AssertVerifies(table);
-        File.WriteAllText(Path.Combine(_folder.Path, "table.csv"), new StudyCsv(table.Results).Arms().Replace(",13.39", ",14.39"));
-        Assert.Single(StoredResults.ErrorsIn(_folder.Path, table.Results));
+        File.WriteAllText(Path.Combine(_folder.Path, "table.csv"), new StudyCsv(table.Comparison).Arms().Replace(",13.39", ",14.39"));
+        Assert.Single(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
     }
 
     [Theory]
@@ -48,9 +48,9 @@ public sealed class GeometricMeasureTests : IDisposable
         Arm[] arms = [CreateArm("a", measure.Column, 3, 4, 5), CreateArm("b", measure.Column, 1, 2, value)];
 
         var table = Compare(name, arms);
-        var sweep = new SweepTable(new([.. arms.Select(arm => Place(arm, "1"))], new() { Measure = measure }));
+        var sweep = new StudyTable(new([.. arms.Select(arm => Place(arm, "1"))], new() { Measure = measure }));
 
-        Assert.All<IStudyTable>([table, sweep, Compare(name, arms[1], arms[0])], one =>
+        Assert.All<StudyTable>([table, sweep, Compare(name, arms[1], arms[0])], one =>
         {
             Assert.Contains($"1 of 3 {cause}", one.ToString());
             Assert.All(one.Results, result => Assert.Null(result.Row.Ratio));
@@ -82,7 +82,7 @@ public sealed class GeometricMeasureTests : IDisposable
         Arm rarely = new("b", [_folder.Run("b", 1, [double.NaN, 0.6, double.NaN, 0.95], keys: "evaluation:\n  every: 2\n")]);
 
         var table = Compare("rounds_to:0.9", often, rarely);
-        var sweep = new SweepComparison([Place(often, "1"), Place(rarely with { Name = "a" }, "2")], table.Comparison.Options);
+        var sweep = new ArmComparison([Place(often, "1"), Place(rarely with { Name = "a" }, "2")], table.Comparison.Options);
 
         Assert.Equal(1, table.Comparison.Rows[1].Ratio!.Mean);
         Assert.Equal("different rounds", sweep.Results[1].Row.Wording);
@@ -116,11 +116,11 @@ public sealed class GeometricMeasureTests : IDisposable
         var alive = CreateArm("alive", options.Measure.Column, 4, 4.1, 4.2);
         var dead = CreateArm("dead", options.Measure.Column, 1, 1.1, 1.2);
         dead = dead with { Runs = [dead.Runs[0], CreateRun(2, options.Measure.Column, [9, 9, 9, 1.1], isAtChance: true), dead.Runs[2]] };
-        IStudyTable[] tables =
+        StudyTable[] tables =
         [
             Compare(name, alive, dead), Compare(name, dead, alive),
-            new SweepTable(new([Place(alive, "1"), Place(dead, "1")], options)),
-            new SweepTable(new([Place(alive, "1"), Place(dead with { Name = "alive" }, "2")], options)),
+            new StudyTable(new([Place(alive, "1"), Place(dead, "1")], options)),
+            new StudyTable(new([Place(alive, "1"), Place(dead with { Name = "alive" }, "2")], options)),
         ];
 
         Assert.All(tables, table =>
@@ -148,7 +148,7 @@ public sealed class GeometricMeasureTests : IDisposable
         var table = Compare(name, new Arm("a", [alive]) { Origin = new(0.05, ["local.learning_rate"]) { Tuning = tuning } });
 
         Assert.Same(arm.Candidates[1], best);
-        Assert.EndsWith("\na,,learned_nothing,3\na,4,chosen,0.1\n", new StudyCsv(table.Results).ListCandidates());
+        Assert.EndsWith("\na,,learned_nothing,3\na,4,chosen,0.1\n", new StudyCsv(table.Comparison).ListCandidates());
         Assert.EndsWith("try smaller learning rates.", Assert.Throws<InputException>(() => Search.Choose(arm, [dead, dead], measure)).Message);
 
         Candidate CreateCandidate(string rate) => new(
@@ -177,7 +177,7 @@ public sealed class GeometricMeasureTests : IDisposable
     [InlineData("{kind: constant, up: 1kbit}|{kind: constant, down: 1Mbit}", 0)]
     public void ValuesWithAUnit_ArePlacedByTheirSize(string values, double first)
     {
-        var sweep = new SweepComparison([.. values.Split('|').Select(value => Place(CreateArm("a", Norm, 1), value))], new());
+        var sweep = new ArmComparison([.. values.Split('|').Select(value => Place(CreateArm("a", Norm, 1), value))], new());
 
         var axis = SweepAxis.For(sweep, [.. sweep.Settings]);
 
@@ -223,13 +223,13 @@ public sealed class GeometricMeasureTests : IDisposable
     private void AssertVerifies(StudyTable table)
     {
         StudyResults.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
     }
 
     private Arm CreateArm(string name, string column, params double?[] results) =>
         new(name, [.. results.Select((result, i) => CreateRun(i + 1, column, [9, 9, 9, result]))]);
 
-    private StudyRun CreateRun(
+    private ScoredRun CreateRun(
         int seed, string column, double?[] values, string evaluation = "", string objective = "uniform", bool isAtChance = false)
     {
         var run = _folder.Run("a", (ulong)seed, [values[^1] ?? 0], keys: $"evaluation:\n  metrics: [{column}]\n{evaluation}");
@@ -246,6 +246,6 @@ public sealed class GeometricMeasureTests : IDisposable
         var manifest = run.Manifest with { Objective = objective, MinClientSamples = 10, MaxClientSamples = 90 };
         if (isAtChance)
             manifest = manifest with { Observations = [Starling.Runs.Observations.ChanceLevel.Finding] };
-        return StudyRun.From(run.Folder, manifest, run.ExperimentText, [.. records]);
+        return ScoredRun.From(run.Folder, manifest, run.ExperimentText, [.. records]);
     }
 }

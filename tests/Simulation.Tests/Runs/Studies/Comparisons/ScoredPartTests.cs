@@ -11,7 +11,7 @@ public sealed class ScoredPartTests : IDisposable
     {
         var table = new StudyTable(new([CreateShort(), CreateLong()], new()));
 
-        var cells = table.Headings.Zip(table.Cells(table.Comparison.Rows[1])).DistinctBy(cell => cell.First).ToDictionary();
+        var cells = new ArmLayout(table.Comparison).Headings.Zip(new ArmLayout(table.Comparison).Cells(table.Comparison.Rows[1])).DistinctBy(cell => cell.First).ToDictionary();
         Assert.Equal(("90.0 ± 0.0", "+10.0"), (cells["accuracy"], cells["vs short"]));
         Assert.Equal(("−40.0", "−40.0", "×4.0"), (cells["at equal bytes"], cells["at equal grads"], cells["bytes"]));
         Assert.Contains("the last quarter of each run", table.Caption);
@@ -24,7 +24,7 @@ public sealed class ScoredPartTests : IDisposable
     {
         Arm[] arms = [CreateArm("a", new double[20]), CreateArm("b", new double[rounds])];
 
-        Assert.Equal(expected, new StudyTable(new(arms, new())).Headings.Contains("at equal bytes"));
+        Assert.Equal(expected, new ArmLayout(new(arms, new())).Headings.Contains("at equal bytes"));
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class ScoredPartTests : IDisposable
         Assert.Contains($"the last quarter of {limit},", table.Caption);
         Assert.EndsWith("cover whole runs.", table.Caption);
         Assert.StartsWith("short: still improving", Assert.Single(table.Notes));
-        Assert.DoesNotContain("at equal bytes", table.Headings);
+        Assert.DoesNotContain("at equal bytes", new ArmLayout(table.Comparison).Headings);
     }
 
     [Fact]
@@ -54,9 +54,9 @@ public sealed class ScoredPartTests : IDisposable
                    from arm in pair
                    select arm with { Setting = new(new Dictionary<string, string> { ["data.partition.alpha"] = $"{value}" }) };
 
-        var table = new SweepTable(new([.. arms], new()));
+        var table = new StudyTable(new([.. arms], new()));
 
-        var rows = table.Blocks[0].Rows.ToDictionary(row => row.Name, row => row.Cells[1]);
+        var rows = new SweepLayout(table.Comparison).Blocks[0].Rows.ToDictionary(row => row.Name, row => row.Cells[1]);
         Assert.Equal(("90.0 ± 0.0", "−40.0", "×4.0", "×4.0"), (rows["long"], rows["at equal grads"], rows["bytes"], rows["grads"]));
         Assert.StartsWith("short and long: still improving", Assert.Single(table.Notes, note => note.Contains("improving")));
     }

@@ -22,7 +22,7 @@ public sealed class SiteTrainingTests : IDisposable
 
         var row = table.Comparison.Rows[1];
         Assert.Equal("incomparable", row.Verdict);
-        Assert.Equal(["−21.0", "different sites"], table.Cells(row).Skip(2).Take(2));
+        Assert.Equal(["−21.0", "different sites"], new ArmLayout(table.Comparison).Cells(row).Skip(2).Take(2));
         Assert.Contains("21.0 (different sites)", table.Latex());
         Assert.Contains(table.Figure().Shapes, shape => shape is Label { Text: "different sites" });
         var note = table.Notes[0];
@@ -98,7 +98,7 @@ public sealed class SiteTrainingTests : IDisposable
         var baseline = CreateArm("a", _present, _samples) with { Setting = CreateSetting("1") };
         var other = CreateArm("b", _absent) with { Name = name, Setting = CreateSetting(name == "a" ? "2" : "1") };
 
-        var table = new SweepTable(new([baseline, other], new()));
+        var table = new StudyTable(new([baseline, other], new()));
 
         Assert.Contains("−21.0 (different sites)", table.ToString());
         Assert.Contains(table.Notes, note => note.Contains("12 of 12", StringComparison.Ordinal));

@@ -14,11 +14,11 @@ public sealed class SweepComparisonTests : IDisposable
     [Fact]
     public void HolmsProcedure_CoversAllSettings()
     {
-        var table = new SweepTable(new([.. Pair("0.1", 0.1), .. Pair("0.3", 0.025), .. Pair("1", 0), .. Pair("10", 0.001)], new()));
+        var table = new StudyTable(new([.. Pair("0.1", 0.1), .. Pair("0.3", 0.025), .. Pair("1", 0), .. Pair("10", 0.001)], new()));
 
         Assert.Equal("better", new ArmComparison(Pair("0.3", 0.025), new()).Rows[1].Verdict);
-        Assert.Equal(["70.0 ± 8.5", "62.5 ± 8.5", "60.0 ± 8.5", "60.1 ± 8.5"], table.Blocks[0].Rows[1].Cells);
-        Assert.Equal(["▲ +10.0 [±3.1]", "+2.5 [±2.8]", "0.0 [±2.8]", "+0.1 [±2.8]"], table.Blocks[0].Rows[2].Cells);
+        Assert.Equal(["70.0 ± 8.5", "62.5 ± 8.5", "60.0 ± 8.5", "60.1 ± 8.5"], new SweepLayout(table.Comparison).Blocks[0].Rows[1].Cells);
+        Assert.Equal(["▲ +10.0 [±3.1]", "+2.5 [±2.8]", "0.0 [±2.8]", "+0.1 [±2.8]"], new SweepLayout(table.Comparison).Blocks[0].Rows[2].Cells);
         Assert.Contains("The 4 verdicts hold jointly at 95 %", table.Caption);
     }
 
@@ -40,7 +40,7 @@ public sealed class SweepComparisonTests : IDisposable
                    from name in Enumerable.Range(0, arms)
                    select Arm($"{name}", $"{value}", [.. seeds.Select(seed => seed + Noise())]),
             ];
-            return new SweepComparison(all, new()).Results.Any(result => result.Row.Verdict is "better" or "worse");
+            return new ArmComparison(all, new()).Results.Any(result => result.Row.Verdict is "better" or "worse");
         });
 
         Assert.InRange((double)claims / Sweeps, 0.015, 0.08);
@@ -53,9 +53,9 @@ public sealed class SweepComparisonTests : IDisposable
     {
         Arm[] arms = [Arm("a", "4", _base, key: "rounds"), Arm("a", "8", Shifted(0.1), key: "rounds", rounds: 8)];
 
-        var (first, other) = (new SweepTable(new(arms, new())), new SweepComparison(arms, new() { Baseline = "8" }));
+        var (first, other) = (new StudyTable(new(arms, new())), new ArmComparison(arms, new() { Baseline = "8" }));
 
-        Assert.Equal(["baseline", "▲ +10.0 [±2.0]"], first.Blocks[0].Rows.Single(row => row.Name == "vs rounds 4").Cells);
+        Assert.Equal(["baseline", "▲ +10.0 [±2.0]"], new SweepLayout(first.Comparison).Blocks[0].Rows.Single(row => row.Name == "vs rounds 4").Cells);
         Assert.Contains("each setting's rounds", first.Caption);
         Assert.Equal(["worse", "baseline"], other.Results.Select(result => result.Row.Verdict));
     }
@@ -65,9 +65,9 @@ public sealed class SweepComparisonTests : IDisposable
     {
         var other = Arm("a", "1", Shifted(0.1), change: manifest => manifest with { Hashes = manifest.Hashes with { Test = "other" } });
 
-        var table = new SweepTable(new([Arm("a", "0.1", _base), other], new()));
+        var table = new StudyTable(new([Arm("a", "0.1", _base), other], new()));
 
-        Assert.Equal(["baseline", "different test data"], table.Blocks[0].Rows[1].Cells);
+        Assert.Equal(["baseline", "different test data"], new SweepLayout(table.Comparison).Blocks[0].Rows[1].Cells);
         Assert.StartsWith("a with alpha 1: cannot be compared with alpha 0.1", table.Notes[0]);
     }
 
@@ -76,7 +76,7 @@ public sealed class SweepComparisonTests : IDisposable
     {
         Arm[] arms = [.. Pair("0.1", 0.1), Arm("a", "1", _base, bytes: 200), Arm("b", "1", _base, bytes: 200)];
 
-        var sweep = new SweepComparison(arms, new() { At = Budget.Bytes });
+        var sweep = new ArmComparison(arms, new() { At = Budget.Bytes });
 
         // Half of their rounds fit the budget, and only the last round of a run is better than 0.1.
         Assert.Equal([0.6, 0.7, 0.1, 0.1], sweep.Results.Select(result => Math.Round(result.Row.Mean!.Value, 9)));
@@ -89,7 +89,7 @@ public sealed class SweepComparisonTests : IDisposable
     [InlineData("0.1 1 null", "data.partition.alpha", false)]
     public void TheAxis_FollowsTheValues(string values, string caption, bool isOrdered)
     {
-        var sweep = new SweepComparison([.. values.Split(' ').Select(value => Arm("a", value, _base))], new());
+        var sweep = new ArmComparison([.. values.Split(' ').Select(value => Arm("a", value, _base))], new());
 
         var axis = SweepAxis.For(sweep, [.. sweep.Settings]);
 
@@ -103,7 +103,7 @@ public sealed class SweepComparisonTests : IDisposable
     public void TheAxis_IsTheSpectralGap_IfAllAreDistinct(double? ring, string caption, string tick)
     {
         (string Value, double? Gap)[] graphs = [("{ kind: ring }", ring), ("{kind: random-regular, degree: 4}", 0.4), ("{kind: complete}", 1)];
-        var sweep = new SweepComparison(
+        var sweep = new ArmComparison(
             [.. graphs.Select(graph => Arm("a", graph.Value, _base, key: "topology", change: manifest => manifest with { SpectralGap = graph.Gap }))], new());
 
         var axis = SweepAxis.For(sweep, [.. sweep.Settings]).Axis;
@@ -117,13 +117,13 @@ public sealed class SweepComparisonTests : IDisposable
     [InlineData("runs.csv", ",0.5,", ",0.6,")]
     public void AnEditedTable_DoesNotVerify(string name, string from, string to)
     {
-        var table = new SweepTable(new([.. Pair("0.1", 0.1), .. Pair("-1", 0)], new()));
+        var table = new StudyTable(new([.. Pair("0.1", 0.1), .. Pair("-1", 0)], new()));
         StudyResults.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Results));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
 
         File.WriteAllText(_folder[name], File.ReadAllText(_folder[name]).Replace(from, to));
 
-        Assert.StartsWith(name, Assert.Single(StoredResults.ErrorsIn(_folder.Path, table.Results)));
+        Assert.StartsWith(name, Assert.Single(StoredResults.ErrorsIn(_folder.Path, table.Comparison)));
     }
 
     [Theory]
@@ -133,7 +133,7 @@ public sealed class SweepComparisonTests : IDisposable
     public void EveryValue_HasItsOwnLabel(string prefix, int count)
     {
         string[] values = [.. Enumerable.Range(0, count).Select(i => i < 5 ? $"{prefix}{(int)Math.Pow(10, i) - 1}" : $"{prefix}{i + 10}")];
-        var table = new SweepTable(new([.. values.Select(value => Arm("a", value, [0.5]))], new()));
+        var table = new StudyTable(new([.. values.Select(value => Arm("a", value, [0.5]))], new()));
 
         var columns = table.Figure().Shapes.OfType<Label>().GroupBy(label => label.X, label => label.Text).ToArray();
 
@@ -147,7 +147,7 @@ public sealed class SweepComparisonTests : IDisposable
     {
         Arm[] arms = [Arm("a", "1", [0.01, 0.02, 0.6]), Arm("a", "2", [0.99, 0.98, 0.4])];
 
-        foreach (var figure in (Drawing[])[new SweepTable(new(arms, new())).Figure(), StudyFigure.Draw(new(arms, new()))])
+        foreach (var figure in (Drawing[])[new StudyTable(new(arms, new())).Figure(), StudyFigure.Draw(new(arms, new()))])
         {
             string[] ticks = [.. figure.Shapes.OfType<Label>().Where(label => label is { Anchor: Anchor.End, X: < 50 }).Select(label => label.Text)];
             Assert.Equal(("0", "100"), (ticks[0], ticks[^1]));
@@ -160,7 +160,7 @@ public sealed class SweepComparisonTests : IDisposable
         var arms = from count in (string[])["2", "50%_&"]
                    from arm in Pair("0.1", 0.1).Concat(Pair("[1]", -0.1))
                    select arm with { Setting = new(new Dictionary<string, string>(arm.Setting.Values) { ["participation.count"] = count }) };
-        StudyResults.Write(new SweepTable(new([.. arms], new())), _folder.Path);
+        StudyResults.Write(new StudyTable(new([.. arms], new())), _folder.Path);
         _folder.Write("paper.tex", @"\documentclass{article}\usepackage{booktabs}\begin{document}\input{table.tex}\end{document}");
 
         Tool.Run(_folder.Path, "pdflatex", "-interaction=nonstopmode", "-halt-on-error", "paper.tex");
@@ -190,7 +190,7 @@ public sealed class SweepComparisonTests : IDisposable
         Arm[] arms = [.. Pair("1", 0.1), Arm("c", "1", _base, change: manifest => manifest with { Status = "diverged" })];
 
         Assert.Equal(0.05 / 2, new ArmComparison(arms, new()).Rows[1].Difference!.Alpha);
-        Assert.Equal(0.05 / 2, new SweepComparison(arms, new()).Results[1].Row.Difference!.Alpha);
+        Assert.Equal(0.05 / 2, new ArmComparison(arms, new()).Results[1].Row.Difference!.Alpha);
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class SweepComparisonTests : IDisposable
     {
         Arm[] arms = [.. Pair("1", 0.1).Select(arm => arm with { Origin = new(StudyFile.LaterLevel, []) })];
 
-        Assert.Equal(0.01, new SweepComparison(arms, new()).Results[1].Row.Difference!.Alpha);
+        Assert.Equal(0.01, new ArmComparison(arms, new()).Results[1].Row.Difference!.Alpha);
     }
 
     // Each round takes 10 s, and only the fourth reaches the target.
@@ -207,7 +207,7 @@ public sealed class SweepComparisonTests : IDisposable
     {
         var arm = Arm("a", "1", [0.5], secondsPerRound: 10);
 
-        Assert.Equal(40, new SweepComparison([arm], new() { Target = 0.5 }).Results[0].Row.SecondsToTarget);
+        Assert.Equal(40, new ArmComparison([arm], new() { Target = 0.5 }).Results[0].Row.SecondsToTarget);
     }
 
     private static double[] Shifted(double by) => [.. _base.Zip(_noise, (result, noise) => result + by + noise)];
@@ -243,7 +243,7 @@ public sealed class SweepComparisonTests : IDisposable
                 StateHash = "hash",
                 Extra = extra is null ? null : new Dictionary<string, double> { [extra] = result },
             });
-            return StudyRun.From("run", change?.Invoke(manifest) ?? manifest, $"algorithm:\n  name: {name}\n", [.. records]);
+            return ScoredRun.From("run", change?.Invoke(manifest) ?? manifest, $"algorithm:\n  name: {name}\n", [.. records]);
         });
         return new(name, [.. runs]) { Setting = new(new Dictionary<string, string> { [key] = value }) };
     }

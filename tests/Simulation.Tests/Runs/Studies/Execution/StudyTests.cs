@@ -45,7 +45,7 @@ public sealed class StudyTests : IDisposable
         var comparison = await RunAsync(folder, 3, int.MaxValue, "fedavg", "scaffold", "fedprox");
         Assert.Equal(9, Hashes(folder).Count);
         Assert.Equal(0.01, comparison!.Level);
-        Assert.Equal(0.01, new ArmComparison(Starling.Runs.Studies.Records.Arm.GroupRuns([.. Directory.GetDirectories(Path.Combine(folder, "study")).Select(StudyRun.Read)], out _), new()).Level);
+        Assert.Equal(0.01, new ArmComparison(Starling.Runs.Studies.Records.Arm.GroupRuns([.. Directory.GetDirectories(Path.Combine(folder, "study")).Select(ScoredRun.Read)], out _), new()).Level);
         Assert.Equal([2, 3], StudyFile.Read(folder)!.Looks);
     }
 
@@ -153,7 +153,7 @@ public sealed class StudyTests : IDisposable
     public void LossesInOtherUnits_AreNotRanked()
     {
         using var folder = new StudyFolder();
-        StudyRun Trial(string loss, double value) => folder.Run("fedavg", 1, [1 - value], keys: $"data:\n  source: text\nmodel:\n  loss: {loss}\nevaluation:\n  objective: samples\n  clients: 10000\n");
+        ScoredRun Trial(string loss, double value) => folder.Run("fedavg", 1, [1 - value], keys: $"data:\n  source: text\nmodel:\n  loss: {loss}\nevaluation:\n  objective: samples\n  clients: 10000\n");
         var arm = new PlannedArm("a", "a.yaml", [One("fedavg", "model.loss=logistic"), One("fedavg", "model.loss=cross_entropy")])
         {
             Untuned = One("fedavg").Experiment,
@@ -237,7 +237,7 @@ public sealed class StudyTests : IDisposable
         try
         {
             var study = new Study(folder, [.. algorithms.Select(algorithm => Arm(algorithm))], seeds);
-            return (await study.RunAsync(step => { if (step.Done == stopAfter) stop.Cancel(); }, stop.Token)).Results[0].Comparison;
+            return (await study.RunAsync(step => { if (step.Done == stopAfter) stop.Cancel(); }, stop.Token)).Comparison;
         }
         catch (OperationCanceledException)
         {

@@ -53,7 +53,7 @@ public sealed class VerdictNotesTests : IDisposable
         var recorder = new Recorder();
         recorder.Run(Digits.In(_folder.Path, "fedavg", "data.clients=7", "data.partition={ kind: iid }"));
 
-        var manifest = StudyRun.Read(recorder.Directory).Manifest;
+        var manifest = ScoredRun.Read(recorder.Directory).Manifest;
 
         Assert.Equal(("samples", 42, 43), (manifest.Objective, manifest.MinClientSamples, manifest.MaxClientSamples));
     }

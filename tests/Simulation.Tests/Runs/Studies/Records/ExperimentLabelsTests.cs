@@ -9,7 +9,7 @@ public sealed class ExperimentLabelsTests : IDisposable
     [Fact]
     public void ALabel_NamesTheSection_AndSelectsTheBaseline()
     {
-        StudyRun[] runs = [CreateRun("dfedavg", "topology:\n  kind: ring\n"), CreateRun("dfedavg", "topology:\n  kind: grid\n")];
+        ScoredRun[] runs = [CreateRun("dfedavg", "topology:\n  kind: ring\n"), CreateRun("dfedavg", "topology:\n  kind: grid\n")];
 
         var table = StudyTable.FromRuns(runs, new() { Baseline = "dfedavg topology grid" })!;
 
@@ -22,12 +22,12 @@ public sealed class ExperimentLabelsTests : IDisposable
     public void AModuleWithoutABackend_RanInPython(string kind, string backend)
     {
         var model = $"model:\n  kind: {kind}\n";
-        StudyRun[] runs = [CreateRun("dfedavg", $"{model}  cpu_backend: native\n"), CreateRun("heavy", model)];
+        ScoredRun[] runs = [CreateRun("dfedavg", $"{model}  cpu_backend: native\n"), CreateRun("heavy", model)];
 
         var table = StudyTable.FromRuns(runs, new())!;
 
-        Assert.Equal(["native", backend], table.Differences.Single(one => one.Name == "model.cpu_backend").Values);
+        Assert.Equal(["native", backend], ArmDifferences.FindForTable(table.Comparison).Single(one => one.Name == "model.cpu_backend").Values);
     }
 
-    private StudyRun CreateRun(string algorithm, string keys) => _folder.Run(algorithm, 1, [0.5, 0.5], keys: keys);
+    private ScoredRun CreateRun(string algorithm, string keys) => _folder.Run(algorithm, 1, [0.5, 0.5], keys: keys);
 }

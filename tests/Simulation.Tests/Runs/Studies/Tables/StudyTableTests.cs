@@ -76,7 +76,7 @@ public sealed class StudyTableTests : IDisposable
     {
         var table = new StudyTable(new([_folder.Arm("fedavg", [0.5, 0.6]), _folder.Arm("fedprox", [0.7, 0.62], bytes: 3)], new()));
 
-        Assert.Equal(["fedprox", "66.0 ± 5.7", "+11.0", "too few seeds", "4", "×0.03", "×1.0"], table.Cells(table.Comparison.Rows[1]));
+        Assert.Equal(["fedprox", "66.0 ± 5.7", "+11.0", "too few seeds", "4", "×0.03", "×1.0"], new ArmLayout(table.Comparison).Cells(table.Comparison.Rows[1]));
         Assert.Equal("open", table.Comparison.Rows[1].Verdict);
         Assert.DoesNotContain("about", table.ToString());
     }
@@ -93,8 +93,8 @@ public sealed class StudyTableTests : IDisposable
 
         var table = new StudyTable(new([Losses("steady", (9, 1.35), (9, 1.68), (9, 2.01)), Losses("bold", (9, 1), (9, 2), (first, last))], new()));
 
-        Assert.Equal("1.68 ± 0.33", table.Cells(table.Comparison.Rows[0]).ElementAt(1));
-        Assert.Equal([result, difference], table.Cells(table.Comparison.Rows[1]).Skip(1).Take(2));
+        Assert.Equal("1.68 ± 0.33", new ArmLayout(table.Comparison).Cells(table.Comparison.Rows[0]).ElementAt(1));
+        Assert.Equal([result, difference], new ArmLayout(table.Comparison).Cells(table.Comparison.Rows[1]).Skip(1).Take(2));
         Assert.DoesNotContain("Seeds needed", table.ToString());
     }
 
@@ -103,8 +103,8 @@ public sealed class StudyTableTests : IDisposable
     {
         var table = new StudyTable(new([new("wild", [_folder.Run("wild", 1, [], status: "diverged"), _folder.Run("wild", 2, [], status: "diverged")])], new()));
 
-        Assert.Equal(["", "training loss"], table.Headings);
-        Assert.Equal(["wild", "2 of 2 diverged"], table.Cells(table.Comparison.Rows[0]));
+        Assert.Equal(["", "training loss"], new ArmLayout(table.Comparison).Headings);
+        Assert.Equal(["wild", "2 of 2 diverged"], new ArmLayout(table.Comparison).Cells(table.Comparison.Rows[0]));
         Assert.StartsWith("Every run diverged", table.Caption);
     }
 
@@ -126,7 +126,7 @@ public sealed class StudyTableTests : IDisposable
 
         Assert.Contains("| a_b\\|c,\"d\" |", table.Markdown());
         Assert.Contains("a\\_b\\textbar{}c,\\texttt{\"}d\\texttt{\"} & ", table.Latex());
-        Assert.Contains("\n\"a_b|c,\"\"d\"\"\",2,0,test_accuracy,0.8,", new StudyCsv(table.Results).Arms());
+        Assert.Contains("\n\"a_b|c,\"\"d\"\"\",2,0,test_accuracy,0.8,", new StudyCsv(table.Comparison).Arms());
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class StoredResultsTests : IDisposable
         Assert.Equal("figure.pdf: the file is missing.", Assert.Single(Faults()));
     }
 
-    private string[] Faults() => [.. StoredResults.ErrorsIn(_folder.Path, _table.Results)];
+    private string[] Faults() => [.. StoredResults.ErrorsIn(_folder.Path, _table.Comparison)];
 
     private string In(string file) => Path.Combine(_folder.Path, file);
 
