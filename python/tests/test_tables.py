@@ -5,6 +5,7 @@ import io
 
 import numpy as np
 import pytest
+import starling
 import torch
 from conftest import call, import_tool, run_all, write_all
 
@@ -34,6 +35,7 @@ class WithOption(nn.Linear):
 GENERATOR = np.random.default_rng(0)
 LABELS = GENERATOR.choice(3, 600, p=[0.75, 0.15, 0.1])
 FEATURES = (GENERATOR.normal(size=(600, 3)) + np.eye(3)[LABELS]).astype(np.float32)
+TARGETS = FEATURES[:, 0] - FEATURES[:, 1] ** 2
 
 
 def describe(path="data.npz", rounds=5, **model):
@@ -50,6 +52,7 @@ def place(tmp_path_factory):
     (folder / "net.py").write_text(MODULES)
     np.savez(folder / "data.npz", X=FEATURES[:400], y=LABELS[:400], test_X=FEATURES[400:], test_y=LABELS[400:])
     np.savez(folder / "fortran.npz", X=np.asfortranarray(FEATURES[:400]), y=LABELS[:400, None], test_X=FEATURES[400:], test_y=LABELS[400:])
+    np.savez(folder / "line.npz", X=FEATURES[:400], y=TARGETS[:400], test_X=FEATURES[400:], test_y=TARGETS[400:])
     np.savez(folder / "two.npz", X=FEATURES, y=LABELS.clip(0, 1))
     np.savez(folder / "new.npz", X=FEATURES[400:])
     images = GENERATOR.random((60, 6, 5, 3))
@@ -85,6 +88,40 @@ def test_balanced_weights_and_metrics_are_those_of_scikit_learn(runs, place):
     last = list(csv.DictReader((runs["optimum"].path / "metrics.csv").read_text().splitlines()))[-1]
     assert float(last["auc"]) == pytest.approx(sklearn_metrics.roc_auc_score(LABELS[400:], predicted[:, 1:], multi_class="ovr"), abs=1e-9)
     assert float(last["balanced_accuracy"]) == pytest.approx(sklearn_metrics.balanced_accuracy_score(LABELS[400:], predicted[:, 0]), abs=1e-9)
+
+
+def score_classifier(outputs):
+    scores = torch.tensor(outputs).softmax(1).numpy()
+    return {
+        "f1_macro": sklearn_metrics.f1_score(LABELS[400:], outputs.argmax(1), average="macro"),
+        "auc": sklearn_metrics.roc_auc_score(LABELS[400:], scores, multi_class="ovr"),
+    }
+
+
+def score_regression(outputs):
+    return {"r2": sklearn_metrics.r2_score(TARGETS[400:], outputs[:, 0])}
+
+
+@pytest.mark.parametrize("path, loss, metrics, score", [
+    ("data.npz", "cross_entropy", ["f1", "auc"], score_classifier), ("line.npz", "half_squared_error", ["r2"], score_regression),
+])
+def test_a_study_of_a_ring_scores_the_nodes_as_scikit_learn_does(place, tmp_path, path, loss, metrics, score):
+    ring = {
+        "rounds": 3, "data": {"source": "npz", "path": str(place / path), "clients": 8}, "model": {"kind": "linear", "bias": False, "loss": loss},
+        "algorithm": {"name": "dfedsam"}, "topology": {"kind": "ring"}, "local": {"steps": 2, "batch_size": 4, "learning_rate": 0.3},
+        "evaluation": {"metrics": metrics, "every": 0},
+    }
+    measure = "f1_macro" if "f1" in metrics else "r2"
+
+    study = starling.study({"ring": ring}, seeds=1, measure=measure, out=tmp_path / "study")
+
+    run = study.runs["ring"][0]
+    nodes = [score(FEATURES[400:].astype(float) @ weights.reshape(-1, 3).T) for weights in np.load(run.path / "model.npz")["params"]]
+    for name in nodes[0]:
+        assert run[f"mean_node_{name}"][-1] == pytest.approx(np.mean([node[name] for node in nodes]), abs=1e-6)
+        assert run[f"mean_node_{name}"][-1] != pytest.approx(run[name][-1], abs=1e-3)
+    assert study.table[0]["measure"] == f"mean_node_{measure}"
+    assert study.table[0]["result"] == pytest.approx(run[f"mean_node_{measure}"][-1])
 
 
 @pytest.mark.parametrize("name, reference", [

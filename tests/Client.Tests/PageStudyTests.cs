@@ -81,6 +81,32 @@ public sealed class PageStudyTests : IDisposable
     }
 
     [BrowserFact]
+    public async Task TheRows_CountTheRunsOfTheTable_OrThoseThatTheFilterFinds()
+    {
+        const string ShowsRows = "[...document.querySelectorAll('#runs tr')].map(row => row.textContent).join()";
+        await RunStudyAsync("--set", "seed=30");
+        await RunStudyAsync();
+        var table = File.ReadAllLines(_folder["runs/study/table.csv"]).Select(line => line.Split(',')).ToArray();
+        var runs = File.ReadAllLines(_folder["runs/study/runs.csv"]).Select(line => line.Split(',')).ToArray();
+        await using var server = await PageServer.StartAsync(_folder["runs"], 0);
+        await using var browser = await Browser.OpenAsync(server.Url);
+        await browser.WaitAsync(HasFigure);
+
+        await WaitForResultsAsync(table[1..], Array.IndexOf(table[0], "result"));
+
+        var seed = runs[1][1];
+        await browser.EvaluateAsync($"list.filter.value = 'seed={seed}'; list.filter.dispatchEvent(new Event('input'))");
+        await WaitForResultsAsync(runs.Where(row => row[1] == seed), Array.IndexOf(runs[0], "last_quarter"));
+        Assert.Empty(browser.Errors);
+
+        async Task WaitForResultsAsync(IEnumerable<string[]> rows, int column)
+        {
+            foreach (var row in rows)
+                await browser.WaitAsync($"{ShowsRows}.includes('{100 * double.Parse(row[column]):F2}')");
+        }
+    }
+
+    [BrowserFact]
     public async Task RunsOfAnUndoneEdit_HaveTheirOwnRow_WhichIsMarked()
     {
         var file = _folder.Write("table.yaml", """

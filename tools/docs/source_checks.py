@@ -10,7 +10,7 @@ INTERNAL_VARIABLES = {
     "STARLING_HAS_TERMINAL", "STARLING_PROJECT_ROOT", "STARLING_RUNS_ON_GPU", "STARLING_SCRIPT_VALUES", "STARLING_SITE_OPTIONS",
     "STARLING_STOP_FILE",
 }
-VARIABLE_READ = re.compile(r'(?:\b(?:GetEnvironmentVariable|SharedOptions\.Variable|environ\.get|getenv)\(|\benviron\[(?!\S+ = ))("?\w+)')
+VARIABLE_READ = re.compile(r'(?:\b(?:GetEnvironmentVariable|ExternalValues\.Variable|environ\.get|getenv)\(|\benviron\[(?!\S+ = ))("?\w+)')
 
 
 def check_variables(page: str) -> None:

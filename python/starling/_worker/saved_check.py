@@ -55,7 +55,8 @@ class SavedCheck:
         notable = worker.check.variables.find_notable_changes()
         fitted = worker.check.set_by_data
         if differs.any() and fitted and set(notable) <= set(fitted):
-            notes.report("fitted", f"The model file lacks {notes.list_names(fitted)}, which the task's `data` sets, so run.model() calls that method.")
+            names = notes.list_names(fitted)
+            notes.report("fitted", f"The model file lacks {names}, which the task's `data` sets, so run.model() calls that method.")
         else:
             self._report(differs, notable or changed)
         return True

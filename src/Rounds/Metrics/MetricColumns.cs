@@ -38,7 +38,9 @@ internal static class MetricColumns
     public static RoundColumn CreateNodeMean(RoundColumn global) =>
         new(ColumnNames.NameNodeMean(global.Name), global.Unit, $"Mean {global.Name} of the nodes' own models", IsEvaluated: true)
         {
-            Model = ScoredModel.Nodes, IsLoss = global.IsLoss, GlobalName = global.Name,
+            Model = ScoredModel.Nodes,
+            IsLoss = global.IsLoss,
+            GlobalName = global.Name,
         };
 }
 

@@ -29,6 +29,23 @@ public sealed class StoredServersTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("5816a7b3", null)]
+    [InlineData("submission-34", "mean_node_accuracy")]
+    public async Task AStoredRing_KeepsItsColumns_AndItsMeasureIfItHasOne(string version, string? measure)
+    {
+        _folder.Copy(StoredData.Locate($"{version}/server"));
+        await using var silo = await TestSilo.Start(_folder.Path);
+        var id = silo.Store.All().Single();
+
+        Assert.Equal("5b4d46cbd924c0134d3c3a3f903ac55cfec2df30fb02274e839fdfa180a01dd4", (await silo.End(id)).FinalHash);
+
+        var (number, _) = silo.Store.RunFiles(id)!.Index().Single(file => file.Item.Name == "metrics.csv");
+        var metrics = System.Text.Encoding.UTF8.GetString([.. silo.Resources.Files.Read(id, Table.RunFile, number).SelectMany(piece => piece)]);
+        Assert.Equal(measure is not null, metrics.Contains("mean_node_f1_macro"));
+        Assert.Equal(measure, silo.Store.Submission(id)!.Measure);
+    }
+
     // Its folder has 40 of 160 rounds, the client's token and the state that the client remembers.
     [Slow]
     [Theory]
