@@ -6,5 +6,5 @@ rounds: 100
 data: { source: digits, clients: 20, partition: { kind: dirichlet, alpha: 0.1 } }
 model: { kind: mlp, hidden: [64] }
 local: { epochs: 3, batch_size: 16, learning_rate: 0.1 }
-algorithm: { name: fedavg, weighting: uniform }
+algorithm: { name: fedavg }
 participation: { kind: uniform, count: 10 }

@@ -7,4 +7,4 @@ data: { source: digits, train_samples: 400, clients: 10, partition: { kind: path
 model: { kind: linear, init: zeros, regulariser: { kind: l2, lambda: 0.01 } }
 local: { steps: 8, batch_size: full, learning_rate: 0.1 }
 evaluation: { every: 5, metrics: [gradient_norm] }
-algorithm: { name: fedavg, weighting: uniform }
+algorithm: { name: fedavg }

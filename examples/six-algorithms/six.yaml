@@ -5,7 +5,7 @@ local: { steps: 4, batch_size: 16, learning_rate: 0.1 }
 tune: { local.learning_rate: [0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10] }
 arms:
   fedavg:
-    algorithm: { name: fedavg, weighting: uniform }
+    algorithm: { name: fedavg }
   fedspeed:
     algorithm: { name: fedspeed }
   dfedsam:
@@ -21,7 +21,7 @@ arms:
     compression: { up: { kind: top_k, fraction: 0.1 } }
   # FedAU equals FedAvg while every client takes part, so these two lack about half of them.
   fedavg-partial:
-    algorithm: { name: fedavg, weighting: uniform }
+    algorithm: { name: fedavg }
     participation: { kind: bernoulli, min: 0.2, mean: 0.5, label_alpha: 1 }
   fedau:
     algorithm: { name: fedau }

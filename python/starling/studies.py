@@ -84,9 +84,10 @@ def study(
             classes and functions instead of their names, as in `run`. It can also be the path of one file with the key `arms`.
         seeds: The number of seeds.
         out: The study directory. A later call trains only the runs that are missing from it, or whose code or inputs have changed.
-        tune: Runs a grid search on validation data for each arm and setting first, as in {"local.learning_rate": [0.1, 0.4]}. A dict arm's
-            own key `tune` replaces this grid, and a file's adds to it.
-        vary: Runs a parameter sweep over one or two dotted keys, as in {"data.partition.alpha": [0.1, 1, 10]}.
+        tune: Runs a grid search on validation data for each arm and setting first, as in {"local.learning_rate": [0.1, 0.4]}. An arm's own
+            key `tune` adds to this grid.
+        vary: Runs a parameter sweep over one or two dotted keys, as in {"data.partition.alpha": [0.1, 1, 10]}. A dict arm that writes
+            such a key itself keeps its value.
         measure: The column of metrics.csv to tune and compare by, such as "f1_macro", or a cost such as "rounds_to:0.9".
         server: Run the experiments on this server, as in `run`. By default, they run on this machine.
         token_file: A file with the token for `server`. By default, the token is read from $STARLING_TOKEN, if that is set.

@@ -9,7 +9,7 @@ import sys
 import types
 
 import pytest
-from conftest import SEARCH_PATH, call, write_all
+from conftest import DIGITS, SEARCH_PATH, call, write_all
 
 import starling
 
@@ -238,3 +238,20 @@ def test_a_notebooks_file_has_the_source_of_its_classes_for_tracebacks(kernel, p
     assert "#| class Net(torch.nn.Linear):" in text and "secret" not in text
     assert program.explain(failure.value).splitlines() == [
         "cell of Net:12: AttributeError: 'NoneType' object has no attribute 'flatten'", "    return GAIN * super().forward(x.flatten(1))"]
+
+
+def test_dict_arms_give_the_table_of_a_file_with_arms(tmp_path):
+    shared = {**DIGITS, "rounds": 2, "topology": {"kind": "ring"}}
+    options = dict(seeds=1, tune={"local.momentum": [0, 0.5]}, vary={"topology.kind": ["ring", "star"]})
+    arms = {
+        "dfedsam": {"algorithm.name": "dfedsam", "tune": {"algorithm.rho": [0.01, 0.1]}},
+        "fedavg": {"algorithm": {"name": "fedavg"}},
+        "complete": {"algorithm.name": "dfedavg", "topology": {"kind": "complete"}},
+    }
+    (tmp_path / "paper.yaml").write_text(json.dumps({**shared, "arms": arms}))
+
+    study = starling.study(arms, out=tmp_path / "dicts", **options, **shared)
+
+    assert study.table == starling.study(tmp_path / "paper.yaml", out=tmp_path / "file", **options).table
+    assert study.runs["complete", "ring"][0].path == study.runs["complete", "star"][0].path
+    assert len(json.loads((study.path / "study.json").read_text())["arms"][0]["search"]["tried"]) == 4

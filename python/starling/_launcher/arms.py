@@ -39,15 +39,19 @@ class Arms:
         return [self._write_keys(name, arm, folder) if isinstance(arm, Mapping) else self._add_file(name, arm) for name, arm in self._arms.items()]
 
     def _write_keys(self, name: str, arm: Mapping[str, Any], folder: str) -> str:
-        merged: Dict[str, Any] = {}
-        for key, value in [*self._shared.items(), ("name", _name_experiment(name)), *arm.items()]:
-            merged = _with_key(merged, key, value)
-        experiment = {key: _convert_value(key, value, self._definitions, self._spell_path) for key, value in merged.items()}
+        shared: Dict[str, Any] = {}
+        for key, value in self._shared.items():
+            shared = _with_key(shared, key, value)
+        # As an entry of `arms`, it follows the engine's rules for grids and varied keys.
+        experiment = {**self._convert(shared), "arms": {name: self._convert({"name": _name_experiment(name), **arm})}}
         path = Path(folder, f"{name}.yaml")
         if path.exists():
             raise ValueError(f"arms: {name} differs from another name only in case, which this file system ignores; rename one of them")
         path.write_text(json.dumps(experiment), encoding="utf-8")
         return str(path)
+
+    def _convert(self, keys: Mapping[str, Any]) -> Dict[str, Any]:
+        return {key: _convert_value(key, value, self._definitions, self._spell_path) for key, value in keys.items()}
 
     def _add_file(self, name: str, file: Any) -> str:
         path: str = os.fspath(file)

@@ -101,7 +101,11 @@ internal static class AlgorithmTraits
     private static void CheckCompression(Validation v, AlgorithmEntry entry, string name)
     {
         if (entry.Compression == CompressionUse.None)
-            v.Forbid($"{name} sends uncompressed messages or has built-in compression; remove this key", "compression.up");
+        {
+            var other = entry.Kind == AlgorithmKind.Gossip ? ", or use choco_sgd for gossip with a compressor" : "";
+            v.Forbid($"{name} sends uncompressed messages or has built-in compression; remove this key{other}", "compression.up");
+        }
+
         if (entry.Compression != CompressionUse.Optional)
             v.Forbid($"{name} does not support a compressor in this direction; remove this key", "compression.down");
         if (entry.Compression != CompressionUse.Own)

@@ -36,6 +36,9 @@ internal sealed class PlainDisplay(Terminal terminal) : IRunDisplay
 {
     private const int Lines = 100;
 
+    // With the summary, this many lines of progress fill a screen.
+    private const int VisibleLines = 12;
+
     public void Started(PlanView plan) => terminal.Out.WriteLine(plan);
 
     public void Finished(RoundRecord round, RunProgress progress)
@@ -49,7 +52,8 @@ internal sealed class PlainDisplay(Terminal terminal) : IRunDisplay
 
     public void Waits(string why) => terminal.Out.WriteLine($"waiting: {why}");
 
-    public void Ended(RunEnd end, RunProgress progress) => Summary.Write(terminal, end, progress);
+    public void Ended(RunEnd end, RunProgress progress) =>
+        Summary.Write(terminal, end, progress, progress.Round - progress.Plan.DoneRounds <= VisibleLines ? progress.Plan.Notes : []);
 }
 
 /// <summary>Only the run directory, for scripts; of a run that stays at its server the final hash.</summary>

@@ -6,6 +6,9 @@ namespace Starling.Client.Display;
 /// <summary>Totals over the rounds of one run.</summary>
 internal sealed class RunProgress(PlanView plan)
 {
+    // A shorter run ends before anybody could stop it, and its summary has the finding if it still holds.
+    private const double SecondsWorthSaving = 60;
+
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly ChanceLevel _chance = new(plan.ChanceAccuracy, plan.Rounds, plan.Remedy);
 
@@ -54,7 +57,8 @@ internal sealed class RunProgress(PlanView plan)
         Round = round.Round;
         Cost += round.Cost;
         Standing.Add(round);
-        Warning = round.Round > plan.DoneRounds ? _chance.CheckRound(round) : null;
+        var warning = round.Round > plan.DoneRounds ? _chance.CheckRound(round) : null;
+        Warning = Left >= SecondsWorthSaving ? warning : null;
     }
 
     private IEnumerable<string> DescribeGlobalModel()

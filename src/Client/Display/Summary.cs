@@ -8,10 +8,11 @@ internal static class Summary
     private const int TaskMetrics = 3;
     private const int MetricsPerRow = 4;
 
-    public static void Write(Terminal terminal, RunEnd end, RunProgress progress)
+    /// <param name="visible">The notes of the set-up that are still on the screen, and are not repeated.</param>
+    public static void Write(Terminal terminal, RunEnd end, RunProgress progress, params IReadOnlyList<string> visible)
     {
         WriteResults(terminal, end, progress);
-        var remark = WriteFindings(terminal, end);
+        var remark = WriteFindings(terminal, end, visible);
         if (PrivacyRows.Guarantee(end.Privacy) is { } guarantee)
             terminal.Out.WriteLine($"privacy:       {guarantee}");
         if (end.Best is var (column, round, value))
@@ -83,18 +84,19 @@ internal static class Summary
         Tables.Write(terminal, [.. cells.Select(cell => cell.Title)], [cells.Select(cell => cell.Value)]);
 
     // A server's remark repeats some findings. Returns the rest of it.
-    private static string WriteFindings(Terminal terminal, RunEnd end)
+    private static string WriteFindings(Terminal terminal, RunEnd end, IReadOnlyList<string> visible)
     {
         var remark = end.Remark ?? "";
         var warnings = end.Findings.Count(finding => finding.Severity != Severities.Advice);
         var directory = end.Directory is null ? RunFolder.Placeholder : terminal.Out.QuotePath(end.Directory);
         foreach (var finding in end.Findings.Take(Math.Max(warnings, MaxWithAdvice)))
         {
-            terminal.Out.WriteLine($"- {finding.Text.Replace(RunFolder.Placeholder, directory, StringComparison.Ordinal)}");
+            if (!visible.Contains(finding.Text))
+                terminal.Out.WriteLine($"- {finding.Text.Replace(RunFolder.Placeholder, directory, StringComparison.Ordinal)}");
             remark = remark.Replace(finding.Text, "", StringComparison.Ordinal).Trim();
         }
 
-        if (end.Findings.Count > 0)
+        if (end.Findings.Any(finding => !visible.Contains(finding.Text)))
             terminal.Out.WriteLine();
         return remark;
     }

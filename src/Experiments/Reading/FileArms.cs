@@ -44,7 +44,9 @@ internal static partial class FileArms
         foreach (var entry in (arm.Value as MapNode)?.Entries ?? [])
         {
             var place = entry.Place with { Override = selection.Place.Override };
-            if (Overrides.SplitKey(entry.Key) is { } keys and not [Key, ..])
+            if (entry is { Key: SearchedKey.Section, Value: MapNode grid })
+                root = MergeGrid(root, grid, place);
+            else if (Overrides.SplitKey(entry.Key) is { } keys and not [Key, ..])
                 root = Overrides.Put(root, keys, MoveTo(entry.Value, place));
             else
                 faults.Add(place, entry.Key, "expected a key of the experiment, such as local.learning_rate");
@@ -52,6 +54,9 @@ internal static partial class FileArms
 
         return root;
     }
+
+    /// <summary>Returns the keys that an arm writes itself.</summary>
+    public static MapNode ReadEntry(MapNode root, string arm) => root.Find(Key, arm) as MapNode ?? new(root.Place, []);
 
     /// <summary>Takes the key out of a document that must be a single experiment.</summary>
     /// <exception cref="InputException">It has arms, and need not be complete without them.</exception>
@@ -64,6 +69,10 @@ internal static partial class FileArms
             : "give each arm's name with its keys, such as { fedavg: { algorithm.name: fedavg }, fedau: { algorithm.name: fedau } }");
         throw faults.ToException();
     }
+
+    // An arm's list replaces only the shared list of the same key.
+    private static MapNode MergeGrid(MapNode root, MapNode grid, Place place) => grid.Entries.Aggregate(
+        root, (merged, list) => Overrides.Put(merged, [SearchedKey.Section, list.Key], MoveTo(list.Value, place)));
 
     private static Node MoveTo(Node node, Place place) => node switch
     {

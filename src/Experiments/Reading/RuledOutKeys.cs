@@ -41,6 +41,9 @@ internal sealed class RuledOutKeys(ErrorList faults)
             return map;
         var options = spec.Kinds.SelectMany(other => other.Options).ToLookup(option => option.Name);
         var allowed = kind.Options.Concat(spec.Keys).Select(option => option.Name).ToHashSet();
+        var removed = map.Entries.Where(entry => entry is { Place.IsOverride: true, Value: ScalarNode { IsNull: true } })
+            .Where(entry => options.Contains(entry.Key) && !allowed.Contains(entry.Key) && entry != selector);
+        map = map with { Entries = [.. map.Entries.Except(removed)] };
         var ofFile = map.Entries.Where(entry => options.Contains(entry.Key) && !HasOverride(entry)).ToArray();
         var ignored = Array.FindAll(ofFile, entry => !allowed.Contains(entry.Key));
         foreach (var entry in ignored)

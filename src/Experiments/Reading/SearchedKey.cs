@@ -87,7 +87,8 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
         return (type is null ? null : LabelOf(type.Value), [.. options]);
     }
 
-    private static string TextOf(Node node) => node switch
+    /// <summary>Writes a value as YAML on one line.</summary>
+    public static string TextOf(Node node) => node switch
     {
         ListNode list => $"[{string.Join(", ", list.Items.Select(TextOf))}]",
         MapNode map => $"{{ {string.Join(", ", map.Entries.Select(entry => $"{entry.Key}: {TextOf(entry.Value)}"))} }}",

@@ -8,9 +8,10 @@ internal static class SchemaLookup
     /// <summary>Returns the option, or null if it is unknown, like those of a plug-in.</summary>
     /// <param name="key">A dotted key, such as <c>algorithm.rho</c>.</param>
     /// <param name="values">The experiment's values by their dotted keys, which select the kinds of its sections.</param>
-    public static Option? FindOption(string key, IReadOnlyDictionary<string, string> values)
+    /// <param name="catalogue">Adds the kinds of a plug-in, or null.</param>
+    public static Option? FindOption(string key, IReadOnlyDictionary<string, string> values, Catalogue? catalogue = null)
     {
-        var section = _root;
+        var section = catalogue is null ? _root : ExperimentSchema.Root(catalogue);
         var prefix = "";
         Option? option = null;
         foreach (var name in key.Split('.'))

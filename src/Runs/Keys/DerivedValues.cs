@@ -6,6 +6,9 @@ namespace Starling.Runs.Keys;
 /// <summary>The keys of a resolved file that <see cref="DerivedDefaults"/> may have set. No file of the user's may show them.</summary>
 internal static class DerivedValues
 {
+    /// <summary>EControl derives it from the compressor.</summary>
+    public const string Eta = "algorithm.eta";
+
     private const string Factor = $"{DerivedDefaults.Staleness}.factor";
 
     /// <summary>Returns those that change the steps of training.</summary>
@@ -21,6 +24,8 @@ internal static class DerivedValues
             yield return DerivedDefaults.ServerRate;
         if (keys.ContainsKey(Factor) && algorithm == FedSpeed.Entry)
             yield return DerivedDefaults.Lambda;
+        if (algorithm?.Name == "econtrol")
+            yield return Eta;
         if (keys.GetValueOrDefault(DerivedDefaults.Unbiased) == "true")
             yield return DerivedDefaults.Unbiased;
         if (algorithm is { IsAsynchronous: true } && keys.ContainsKey(DerivedDefaults.Total))

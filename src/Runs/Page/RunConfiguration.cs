@@ -1,5 +1,3 @@
-using Starling.Experiments.Schema;
-using Starling.Experiments.Writing;
 using Starling.Experiments.Yaml;
 
 namespace Starling.Runs.Page;
@@ -15,7 +13,7 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
     {
         var values = Configuration.ReadKeys(text);
         var keys = values.Select(key => new ConfiguredKey(key.Key, key.Value));
-        var parts = keys.ToLookup(key => IsOfTheMachine(key.Name) || IsDefault(key, values));
+        var parts = keys.ToLookup(key => IsOfTheMachine(key.Name) || Configuration.HasDefault(key.Name, values));
         return new([.. parts[false]], [.. parts[true]]);
     }
 
@@ -29,7 +27,7 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
 
         // Each section keeps its first key, because a section with only defaults can turn a feature on.
         var firsts = keys.DistinctBy(key => key.Name[..(key.Name.LastIndexOf('.') + 1)]).ToHashSet();
-        var chosen = keys.Where(key => firsts.Contains(key) || !IsDefault(key, values));
+        var chosen = keys.Where(key => firsts.Contains(key) || !Configuration.HasDefault(key.Name, values));
         return FormatYaml(chosen.Where(key => key.Name != "output.directory"));
     }
 
@@ -81,11 +79,8 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
     }
 
     // Where nobody writes them, they say what was found.
-    private static bool IsOfTheMachine(string key) => key == "device" || (key != "seed" && Configuration.IsIdle(key));
-
-    // What the schema does not know, as of a user's program, somebody has written.
-    private static bool IsDefault(ConfiguredKey key, Dictionary<string, string> values) =>
-        SchemaLookup.FindOption(key.Name, values) is { Required: false } option && ResolvedExperimentWriter.DefaultOf(option) == key.Value;
+    private static bool IsOfTheMachine(string key) =>
+        key == "device" || (key != "seed" && Configuration.IsIdle(key) && !Configuration.ColumnKeys.Contains(key));
 }
 
 /// <summary>A key of an experiment file.</summary>

@@ -22,7 +22,7 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
     // Rounding can put the sum of the rounds' costs just above the limit.
     private const double Tolerance = 1e-9;
 
-    /// <summary>The result of a run, or null if it has no evaluation in the scored part.</summary>
+    /// <summary>The result of a run, or null if it has no evaluation within the budget.</summary>
     /// <param name="run">The run.</param>
     /// <param name="others">The runs that it is compared with. If they have no evaluated round in common, it uses all of its own.</param>
     public RunScore? Score(ScoredRun run, params IEnumerable<ScoredRun> others)
@@ -33,8 +33,8 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
             return run.ValuesOf(Measure.Column) is [.., { } last] ? new(run, last, run.Rounds) { Rounds = [run.Rounds] } : null;
         if (Kind != RunResultKind.Last && others.Append(run).Any(one => one.IsEstimated(Measure)))
             return (this with { Kind = RunResultKind.Last }).Score(run, others);
-        Evaluation[] own = [.. Scored(run)];
-        ScoredRun[] sparser = [.. others.Where(other => !run.HasScheduleOf(other) && Scored(other).Any())];
+        var own = Scored(run);
+        ScoredRun[] sparser = [.. others.Where(other => !run.HasScheduleOf(other) && Scored(other).Length > 0)];
         Evaluation[] common = [.. own.Where(point => !sparser.Any(other => other.Skips(point, Measure, Budget)))];
         var points = common.Length > 0 ? common : own;
         if (points.Length == 0)
@@ -72,6 +72,13 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
     private IEnumerable<Evaluation> ListExact(ScoredRun run) =>
         run.IsEstimated(Measure) ? run.Curve(Measure, Budget).TakeLast(1) : run.Curve(Measure, Budget);
 
-    private IEnumerable<Evaluation> Scored(ScoredRun run) => ListExact(run).Where(point => point.Spent <= Limit * (1 + Tolerance)
-        && (Kind != RunResultKind.Quarter || point.Spent > (1 - ScoredRun.Late) * Limit * (1 + Tolerance)));
+    // If the last quarter has no evaluation, the last one within the budget stands for it.
+    private Evaluation[] Scored(ScoredRun run)
+    {
+        Evaluation[] within = [.. ListExact(run).Where(point => point.Spent <= Limit * (1 + Tolerance))];
+        if (Kind != RunResultKind.Quarter)
+            return within;
+        var late = Array.FindAll(within, point => point.Spent > (1 - ScoredRun.Late) * Limit * (1 + Tolerance));
+        return late.Length > 0 ? late : [.. within.TakeLast(1)];
+    }
 }

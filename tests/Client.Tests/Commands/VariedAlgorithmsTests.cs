@@ -54,7 +54,8 @@ public sealed class VariedAlgorithmsTests : IDisposable
     public async Task AKeyOfOtherArms_IsLeftOutWithANote(string other, string section, string set, string note)
     {
         var file = Write("one", other, rest: section);
-        var baseline = await Captured.RunAsync("run", Write("fedavg", "fedavg"), "--quiet", "--out", _folder["runs"]);
+        var weights = $"algorithm.weighting={(other == "dfedsam" ? "uniform" : "samples")}";
+        var baseline = await Captured.RunAsync("run", Write("fedavg", "fedavg"), "--set", weights, "--quiet", "--out", _folder["runs"]);
         var own = await Captured.RunAsync("run", file, "--set", set, "--quiet", "--out", _folder["runs"]);
 
         var notes = await SucceedAsync("run", file, "--vary", $"algorithm.name=fedavg,{other}", "--set", set, "--seeds", "1", "--out", _folder["one"]);
@@ -103,7 +104,7 @@ public sealed class VariedAlgorithmsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("two arms would be named fedavg", "--vary", "algorithm={name: fedavg},{name: fedavg, weighting: uniform}")]
+    [InlineData("two arms would be named fedavg", "--vary", "algorithm={name: fedavg},{ name: fedavg }")]
     [InlineData("--vary algorithm=fedavg: expected names", "--vary", "algorithm=fedavg,fedau")]
     [InlineData("--vary algorithm.name=fedaw: algorithm.name: 'fedaw' is unknown", "--vary", "algorithm.name=[fedavg,fedaw]")]
     [InlineData("use steps: 1 (in adam)", "--vary", "algorithm.name=fedavg,adam")]

@@ -76,7 +76,7 @@ public sealed class FindingRoutesTests : TableWorkspace, IClassFixture<ServedFol
         AssertShownOnce(await Succeed(["run", _file, "--seeds", "1", "--out", Folder["study"], .. options]), Leak, Units, Absence);
 
         var run = Directory.GetDirectories(Folder["study/table"]).Single();
-        var summary = (await Succeed("watch", Path.GetFileName(run), "--server", _served.Url)).Split("round 1/1")[1];
+        var summary = await Succeed("watch", Path.GetFileName(run), "--server", _served.Url);
         AssertShownOnce(summary, Leak, Units, Absence, "client 3");
         Assert.DoesNotContain("never participated", summary);
         using var http = new HttpClient(new AsOwner()) { BaseAddress = _served.HttpUrl };

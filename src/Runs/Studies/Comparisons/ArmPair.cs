@@ -26,7 +26,8 @@ internal sealed record ArmPair(ArmResult Own, ArmResult Baseline)
             .FirstOrDefault(obstacle => obstacle is not null);
         return SiteTraining.AddObstacle(found, Own.Runs, Baseline.Runs)
             ?? Comparability.FindGridEdge(Own.Arm, Baseline.Arm)
-            ?? ConstantModels.FindObstacle(Measure, [.. Own.Runs, .. Baseline.Runs]);
+            ?? ConstantModels.FindObstacle(Measure, [.. Own.Runs, .. Baseline.Runs])
+            ?? ConstantModels.FindUntunedArm(Measure, Own.Arm, Baseline.Arm);
     }
 
     /// <summary>Returns the untested difference within another budget, or null if a result is missing or not comparable.</summary>

@@ -96,6 +96,10 @@ internal sealed class ScoredSetting
     /// <summary>Whether an arm spent clearly more than the budget, so that the end of its training is not scored.</summary>
     public bool OutlastsBudget(Arm arm) => Measure.UsesBudget && !ScoresWholeRuns && AreUnequal(Spent(arm, Options.At), Most);
 
+    /// <summary>Whether the last quarter of the budget has no evaluation of a run, so that an earlier one is its result.</summary>
+    public bool IsScoredEarly(ScoredRun run) => Measure.UsesBudget && Options.Result == RunResultKind.Quarter
+        && FindLimit(run) is > 0 and var limit && FindScore(run)?.Position <= (1 - ScoredRun.Late) * limit;
+
     /// <summary>Whether two known costs differ by more than 5 %.</summary>
     public static bool AreUnequal(double? cost, double? other) => cost > (1 + Slack) * other || other > (1 + Slack) * cost;
 
@@ -186,15 +190,24 @@ internal sealed class ScoredSetting
     private static double FindMedian(IEnumerable<TargetCost?> costs, Budget budget) =>
         Training.Data.ColumnStatistics.ComputeMedian(costs.Select(cost => cost?.FindSpent(budget) ?? double.PositiveInfinity));
 
-    private RunScore? ScoreOf(ScoredRun run, RunResultKind kind, CostLimit limit, Measure? measure = null) =>
-        new Scoring(measure ?? Measure, kind, limit.Budget, FindLimit(run, limit)).Score(run, _bySeed[run.Seed]);
+    private RunScore? ScoreOf(ScoredRun run, RunResultKind kind, CostLimit limit, Measure? measure = null)
+    {
+        var scoring = new Scoring(measure ?? Measure, kind, limit.Budget, FindLimit(run, limit));
+        if (run.Total(limit.Budget) != 0)
+            return scoring.Score(run, _bySeed[run.Seed]);
+
+        // A run that spends nothing is scored at its own end.
+        var score = (scoring with { Budget = Budget.Rounds, Limit = run.Rounds }).Score(run);
+        return score is { } own ? own with { Position = own.Position / run.Rounds * scoring.Limit } : null;
+    }
 
     // A budget that followed each seed's stop would make the interval measure the choice of round.
     private double FindCommonLimit(CostLimit limit)
     {
         if (_commonLimits.TryGetValue(limit, out var most))
             return most;
-        most = Arms.Where(arm => arm.Runs[0].Stops).Append(limit.Whose).Min(arm => FindLeastSpent(arm, limit.Budget)) ?? 0;
+        most = Arms.Where(arm => arm.Runs[0].Stops && Spent(arm, limit.Budget) != 0).Append(limit.Whose)
+            .Min(arm => FindLeastSpent(arm, limit.Budget)) ?? 0;
         _commonLimits.Add(limit, most);
         return most;
     }
@@ -205,7 +218,8 @@ internal sealed class ScoredSetting
     {
         var arms = Arms.Where(arm => RunsOf(arm).Any(run => !run.IsDiverged)).ToArray();
         BudgetChecks.RequireComparable(arms, budget, Array.Find(arms, arm => Spent(arm, budget) is null));
-        return arms.MinBy(arm => HasEarlyStops ? FindLeastSpent(arm, budget) : Spent(arm, budget)) ?? Arms[0];
+        var spending = Array.FindAll(arms, arm => Spent(arm, budget) > 0);
+        return spending.MinBy(arm => HasEarlyStops ? FindLeastSpent(arm, budget) : Spent(arm, budget)) ?? Arms[0];
     }
 
     // The baseline's accuracy rounded down to a whole percentage, or its loss rounded up to two digits.

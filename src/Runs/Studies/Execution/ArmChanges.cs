@@ -2,7 +2,7 @@ using Starling.Experiments.Writing;
 
 namespace Starling.Runs.Studies.Execution;
 
-/// <summary>Compares an arm with the one of the same name in the study's directory. Only its rounds and its tuning grid may grow.</summary>
+/// <summary>Compares an arm with the one of the same name in the study's directory. Its rounds, grid and columns may grow.</summary>
 internal static class ArmChanges
 {
     private const int MaxShownKeys = 3;
@@ -14,14 +14,16 @@ internal static class ArmChanges
         var reported = listed.OfType<StoredRun>().FirstOrDefault();
         var runs = reported is null ? ListStartedRuns(arm, folder) : [reported];
         var formerRounds = before.Rounds is { } stored ? [stored] : runs.Select(run => run.PlannedRounds).Distinct();
-        if (formerRounds.Any(rounds => ContainsGrid(SetRounds(arm, rounds), before)))
+        var columns = runs.Concat(ListStartedRuns(arm, folder)).Select(RequestedColumns.From).Append(RequestedColumns.None).Distinct();
+        PlannedArm[] forms = [arm, .. columns.Select(former => arm.Select(former.ApplyTo))];
+        if (formerRounds.Any(rounds => forms.Any(form => ContainsGrid(SetRounds(form, rounds), before))))
         {
             var isShorter = arm.Experiment.Rounds < reported?.PlannedRounds;
             return isShorter ? $"rounds: {reported!.PlannedRounds}, which can only be increased" : null;
         }
 
         // The candidates may differ in their rounds.
-        if (ContainsGrid(arm, before))
+        if (forms.Any(form => ContainsGrid(form, before)))
             return null;
         if (ListRemovedValues(arm, before) is [var removed, ..])
             return $"the tuning candidate {removed}, which cannot be removed (list the earlier values too)";
@@ -74,7 +76,8 @@ internal static class ArmChanges
         PlannedArm arm, IReadOnlyList<StoredRun> runs, Func<Experiment, RunSetup> load)
     {
         var setup = load(arm.Experiment with { Seed = runs[0].Manifest.Seed });
-        string[] ignored = ["name", "data.sha256", "model.base_sha256", "corrections", .. arm.Candidates[0].Values.Keys];
+        string[] ignored =
+            ["name", "data.sha256", "model.base_sha256", "corrections", .. Configuration.ColumnKeys, .. arm.Candidates[0].Values.Keys];
         var found = runs.Select(run => run.ListChangedKeys(setup).Where(change => !IsIgnored(change.Key)).ToArray())
             .MinBy(changes => changes.Length)!;
 

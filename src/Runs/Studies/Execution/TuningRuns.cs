@@ -85,7 +85,7 @@ internal sealed class TuningRuns
     [
         .. from one in candidates
            from index in Enumerable.Range(0, arm.TuningSeeds)
-           let trial = Search.Trial(one.Experiment, _seed + (ulong)index, _measure)
+           let trial = Search.Trial(arm.TrialColumns?.ApplyTo(one.Experiment) ?? one.Experiment, _seed + (ulong)index, _measure)
            select new PlannedRun(arm.Name, trial) { Setting = arm.OwnSetting, Tried = new(one.Values) },
     ];
 }

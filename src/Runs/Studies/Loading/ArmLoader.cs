@@ -9,7 +9,9 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
     private readonly RecentSource _recent = new();
     private readonly Dictionary<(ArmSource Source, Setting Own), PlannedArm> _loaded = [];
     private readonly List<string> _notes = [];
-    private bool _needsEqualWeights;
+    private readonly RecordedSettings _recorded = new(former);
+    private readonly HashSet<(string Arm, string Key)> _shared = [];
+    private SharedWeights? _weights;
     private bool _needsPersonalResults;
     private SharedTables _tables = new([]);
 
@@ -17,26 +19,24 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
     public StudyDefaults? Defaults { get; init; }
 
     /// <summary>After <see cref="Load"/>, the notes on kept defaults, and on keys that an arm ignores or does not tune.</summary>
-    public IEnumerable<string> Notes => _notes.Distinct().Prepend(Defaults?.Note).OfType<string>();
+    public IEnumerable<string> Notes => _notes.Distinct().Prepend(_recorded.Note).Prepend(Defaults?.Note).OfType<string>();
+
+    private ArmFiles Files => field ??= new(request, catalogue, _recorded);
 
     /// <summary>Returns an arm for every file or varied algorithm in every setting, setting by setting.</summary>
     /// <exception cref="InputException">An option or experiment is invalid; all errors of all files and settings.</exception>
     public PlannedArm[] Load(CancellationToken cancellation)
     {
-        var search = Parse(request.Tune, "--tune");
-        var varied = Parse(request.Vary, "--vary");
+        var search = Files.Parse(request.Tune, "--tune");
+        var varied = Files.Parse(request.Vary, "--vary");
         var algorithms = Array.FindAll(varied, key => SweepRules.SelectsAlgorithm(key.Key));
-        ArmSource[] files = [.. request.Paths.SelectMany(ListArms).Select(arm => AddTunedKeys(arm, search))];
-        if (files.GroupBy(arm => arm.Name).FirstOrDefault(same => same.Count() > 1 && same.Any(arm => arm.IsEntry)) is { } twice)
-            throw new InputException($"{twice.Last().Path}: two arms would be named {twice.Key}; rename one.");
+        var files = Files.ListArms(search);
         var sources = new SharedKeys(catalogue, _notes).RemoveForeign(VariedAlgorithms.Expand(files, algorithms, request.Sets));
-        var settings = ListSettings([.. varied.Except(algorithms)], sources);
-        var unused = new UnusedKeys(settings, ReadFirstCandidate).Find(sources);
-        var pairs = sources.SelectMany(source => settings.Select(setting => (source, setting: setting.Without(unused[source])))).Distinct();
-        Experiment[] readable = [.. pairs.SelectMany(pair => ReadWithEachRule(pair.source, pair.setting))];
-        _needsEqualWeights = readable.Any(one => one.Aggregation is { IsMean: false } && CanWeighEqually(one));
-        _needsPersonalResults = readable.Any(one => one.Evaluation.Personalised);
-        _tables = new(readable);
+        varied = [.. varied.Except(algorithms)];
+        var settings = ListSettings(varied, sources);
+        sources = Array.ConvertAll(sources, new VariedKinds(varied, catalogue).RemoveForeignOptions);
+        var unused = FindUnusedKeys(sources, settings);
+        ChooseSharedValues(sources.SelectMany(source => settings.Select(setting => (source, setting.Without(unused[source])))).Distinct());
         var faults = new ArmFaults(search, sources.Length, settings.Length);
         List<PlannedArm> arms = [];
         foreach (var (setting, source) in settings.SelectMany(_ => sources, (setting, source) => (setting, source)))
@@ -57,21 +57,49 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
 
         faults.ThrowIfAny();
         SharedTables.CheckNormalisation([.. arms.SelectMany(arm => arm.Candidates, (_, candidate) => candidate.Experiment)]);
-        return [.. arms.Select(arm => arm.Select(experiment => ShareEvaluation(arm.Name, experiment)))];
+        return [.. arms.Select(arm => arm.Select(experiment => ShareEvaluation(arm.Name, experiment))).Select(AddSharedKeys)];
     }
 
     /// <summary>After <see cref="Load"/>, returns the arguments that the study's supplement needs.</summary>
     public StudyInvocation DescribeInvocation()
     {
         var files = from path in request.Paths
-                    let name = request.Launcher is null ? null : NameOf(path)
-                    let arm = FindLauncherArm(path)
+                    let name = request.Launcher is null ? null : Files.NameOf(path)
+                    let arm = Files.FindLauncherArm(path)
                     select new InvokedFile(Path.GetFullPath(path), name, arm?.Sets ?? [], arm?.Tune ?? [], ListIgnoredKeys(path))
                     {
                         HasArms = _loaded.Keys.Any(loaded => loaded.Source.Path == path && loaded.Source.IsEntry),
                     };
         return new([.. files], request.Sets, request.Tune, request.Vary);
     }
+
+    // An arm that keeps its kind may have no use for a second varied key.
+    private Dictionary<ArmSource, string[]> FindUnusedKeys(ArmSource[] sources, Setting[] settings)
+    {
+        var unused = new UnusedKeys(settings, ReadFirstCandidate).Find(sources);
+        var kept = new KeptKeys(_recorded).Find(settings[0].Values.Keys, unused);
+        if (kept.Count == 0)
+            return unused;
+        unused = new UnusedKeys(settings, (arm, setting) => ReadFirstCandidate(arm, setting.Without([.. kept[arm]]))).Find(sources);
+        return unused.ToDictionary(arm => arm.Key, arm => arm.Value.Union(kept[arm.Key]).ToArray());
+    }
+
+    private void ChooseSharedValues(IEnumerable<(ArmSource Source, Setting Setting)> cells)
+    {
+        (string Arm, Experiment Experiment, bool SetsWeighting)[] readable =
+        [
+            .. from cell in cells
+               from experiment in ReadWithEachRule(cell.Source, cell.Setting)
+               let sets = ListFirstCandidate(cell.Source, cell.Setting)
+               select (cell.Source.Name, experiment, ExperimentFile.HasKey(cell.Source.Path, sets, DerivedDefaults.Weighting)),
+        ];
+        _weights = new(readable, _recorded, _recent);
+        _needsPersonalResults = _recorded.Shares(PersonalDefaults.Key) || readable.Any(one => one.Experiment.Evaluation.Personalised);
+        _tables = new([.. readable.Select(one => one.Experiment)]);
+    }
+
+    private PlannedArm AddSharedKeys(PlannedArm arm) =>
+        arm with { SharedKeys = [.. _shared.Where(one => one.Arm == arm.Name).Select(one => one.Key).Order(StringComparer.Ordinal)] };
 
     // Arms are scored in the same rounds, and never on estimates.
     private Experiment ShareEvaluation(string arm, Experiment experiment)
@@ -96,30 +124,6 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         return [.. ignored[0].Where(key => ignored.All(keys => keys.Contains(key)))];
     }
 
-    private ArmSource[] ListArms(string path)
-    {
-        var sets = ListSets(path);
-        var names = ExperimentFile.ListArms(path, sets);
-        if (names.Length == 0)
-            return [new(path, NameOf(path), sets)];
-        return FindLauncherArm(path) is { } arm
-            ? throw new InputException($"{path}: this file has several arms, so it cannot be the arm {arm.Name}; pass it as `arms` itself.")
-            : Array.ConvertAll(names, name => new ArmSource(path, name, [FileArms.CreateOverride(name), .. sets]) { IsEntry = true });
-    }
-
-    private ArmSource AddTunedKeys(ArmSource source, SearchedKey[] search)
-    {
-        try
-        {
-            var ofLauncher = Parse(FindLauncherArm(source.Path)?.Tune ?? [], "tune");
-            return source with { Tuned = [.. ExperimentFile.LoadSearch(source.Path, source.Sets), .. ofLauncher, .. search] };
-        }
-        catch (InputException e)
-        {
-            return source with { Failure = e };
-        }
-    }
-
     private Setting[] ListSettings(SearchedKey[] varied, ArmSource[] sources)
     {
         if (varied.Length > 0)
@@ -133,45 +137,18 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         return [.. SearchedKey.Product(varied).Select(values => new Setting(values))];
     }
 
-    private SearchedKey[] Parse(string[] texts, string option) => [.. texts.Select(text => AsMeant(SearchedKey.Parse(text, option)))];
-
-    // KEY=[A,B] is one value if the key takes that list, and otherwise two.
-    private SearchedKey AsMeant(SearchedKey key)
-    {
-        if (key.Unwrapped is not { } unwrapped)
-            return key;
-        return request.Paths.SelectMany(ListArms).Any(arm => AcceptsValue(arm, key)) ? key : unwrapped;
-    }
-
-    private bool AcceptsValue(ArmSource arm, SearchedKey key)
-    {
-        var assignment = $"{key.Key}={key.Values[0]}";
-        try
-        {
-            _ = ExperimentFile.Load(arm.Path, [.. arm.Sets, SearchedKey.Ignored, assignment], catalogue);
-            return true;
-        }
-        catch (InputException e)
-        {
-            return e.Details.All(fault => fault.Override != assignment);
-        }
-    }
-
-    private string[] ListSets(string path) => [.. FindLauncherArm(path)?.Sets ?? [], .. request.Sets];
-
-    private LauncherArm? FindLauncherArm(string path) => request.Launcher?.Files.GetValueOrDefault(path);
-
-    private static bool CanWeighEqually(Experiment experiment) => DerivedDefaults.CanWeighEqually(AlgorithmFacts.EntryOf(experiment));
-
     private Experiment? ReadFirstCandidate(ArmSource source, Setting setting) => ReadWithEachRule(source, setting).FirstOrDefault();
 
     // The first candidate, with each tuned value of the section aggregation. Invalid ones are reported later.
     private IEnumerable<Experiment> ReadWithEachRule(ArmSource source, Setting setting)
     {
         var rules = SearchedKey.Combinations(Array.FindAll(source.Tuned, key => Configuration.IsIn(key.Key, "aggregation")));
-        string[] first = [.. source.ListSets(setting), .. source.Tuned.Select(key => $"{key.Key}={key.Values[0]}")];
+        var first = ListFirstCandidate(source, setting);
         return rules.Select(rule => ReadIfValid(source.Path, [.. first, .. ArmSource.ListAssignments(new(rule))])).OfType<Experiment>();
     }
+
+    private static string[] ListFirstCandidate(ArmSource source, Setting setting) =>
+        [.. source.ListSets(setting), .. source.Tuned.Select(key => $"{key.Key}={key.Values[0]}")];
 
     private PlannedArm LoadArm(ArmSource source, Setting setting)
     {
@@ -186,6 +163,7 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         {
             Setting = setting,
             TuningSeeds = request.TuningSeeds,
+            HasEarlierTuning = _recorded.Find(source.Name)?.HasEarlierTuning == true,
             Untuned = values[0].Count > 0 && ReadIfValid(path, sets) is { } untuned
                 ? ApplyStudyDefaults(source.Name, new(path, sets, untuned)).Experiment
                 : null,
@@ -200,7 +178,7 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
 
     private void ValidateRuns(PlannedArm arm, CheckedFile[] files, string label)
     {
-        var before = former?.Arms.FirstOrDefault(
+        var before = former?.AllArms.FirstOrDefault(
             one => one.Name == arm.Name && former.SettingOf(one).Without(one.UnusedKeys ?? []) == arm.Setting);
         var finished = before?.Runs.Count ?? 0;
 
@@ -228,18 +206,25 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
     private CheckedFile ApplyStudyDefaults(string arm, CheckedFile file)
     {
         var experiment = file.Experiment;
-        var sharesWeights = _needsEqualWeights && CanWeighEqually(experiment) && !IsSet(DerivedDefaults.Weighting);
+        var sharesWeights = !IsSet(DerivedDefaults.Weighting) && _weights!.ApplyTo(arm, experiment);
         var sharesTests = _needsPersonalResults && PersonalDefaults.CanEvaluate(experiment) && !IsSet(PersonalDefaults.Key);
-        string?[] shared =
+        (string Key, string Value, bool Applies)[] values =
         [
-            sharesWeights ? $"{DerivedDefaults.Weighting}=uniform" : null,
-            sharesTests ? $"{PersonalDefaults.Key}=true" : null,
-            _tables.IgnoreClientColumns(experiment),
+            (DerivedDefaults.Weighting, GlobalObjectives.Uniform, sharesWeights), (PersonalDefaults.Key, "true", sharesTests),
         ];
+        var shared = Array.FindAll(values, value => value.Applies);
+        var columns = _tables.IgnoreClientColumns(experiment);
+        string[] sets = [.. shared.Select(one => $"{one.Key}={one.Value}").Append(columns).OfType<string>()];
         if (Defaults?.PredatesDerivedDefaults(arm, experiment) == true)
+        {
             experiment = experiment with { Origin = experiment.Origin.AsContinued() };
-        else if (shared.Any(set => set is not null))
-            experiment = ExperimentFile.Load(file.Path, [.. file.Sets, .. shared.OfType<string>()], catalogue);
+        }
+        else if (sets.Length > 0)
+        {
+            experiment = ExperimentFile.Load(file.Path, [.. file.Sets, .. sets], catalogue);
+            _shared.UnionWith(shared.Select(one => (arm, one.Key)));
+        }
+
         return file with { Experiment = DefaultChange.Keep(experiment, Defaults?.Find(arm, experiment, IsSet) ?? []) };
 
         bool IsSet(string key) => ExperimentFile.HasKey(file.Path, file.Sets, key);
@@ -255,12 +240,5 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         {
             return null;
         }
-    }
-
-    private string NameOf(string path)
-    {
-        if (request.Launcher is not null)
-            return FindLauncherArm(path)?.Name ?? Path.GetFileNameWithoutExtension(path);
-        return StudyInvocation.NameArm(path, request.Paths);
     }
 }

@@ -42,17 +42,17 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
     {
         var (files, faults) = (new List<CheckedFile>(), new List<InputFault>());
         var arms = from path in paths
-                   from arm in ExperimentFile.ListArms(path, sets).DefaultIfEmpty()
-                   select (path, arm);
-        foreach (var (path, arm) in arms)
+                   from arm in ArmFiles.ListSources(path, System.IO.Path.GetFileNameWithoutExtension(path), sets)
+                   select arm;
+        foreach (var arm in new SharedKeys(catalogue, notes: []).RemoveForeign([.. arms]))
         {
             try
             {
-                files.Add(Load(command, path, arm is null ? sets : [FileArms.CreateOverride(arm), .. sets], catalogue, recent));
+                files.Add(Load(command, arm.Path, arm.Sets, catalogue, recent));
             }
             catch (InputException e)
             {
-                faults.AddRange(e.Details.Select(fault => arm is null ? fault : fault.AddContext($"in {arm}")));
+                faults.AddRange(e.Details.Select(fault => arm.IsEntry ? fault.AddContext($"in {arm.Name}") : fault));
             }
         }
 

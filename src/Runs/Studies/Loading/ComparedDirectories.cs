@@ -1,6 +1,6 @@
 namespace Starling.Runs.Studies.Loading;
 
-/// <summary>The arguments of <c>compare</c>, each of which is a run, a directory of runs or a study. Every run is read once.</summary>
+/// <summary>The arguments of <c>compare</c>, each a run, a directory of runs, a study or one of its arms. Every run is read once.</summary>
 internal sealed class ComparedDirectories
 {
     private readonly List<(StudyFile File, IReadOnlyList<Arm> Arms)> _studies = [];
@@ -13,10 +13,16 @@ internal sealed class ComparedDirectories
         // `runs/*/*` names the experiments of MLflow's store, too.
         var named = Array.FindAll(paths, path => !File.Exists(Path.Combine(path, "meta.yaml")));
         paths = named.Length > 0 ? named : paths;
-        _count = paths.Length;
-        foreach (var path in paths)
+        var arguments = paths.Select(path => (Path: path, Selection: ArmSelection.Find(path))).Index()
+            .GroupBy(one => (object?)one.Item.Selection?.Folder ?? one.Index, one => one.Item).ToArray();
+        _count = arguments.Length;
+        foreach (var same in arguments)
         {
-            if (StudyFile.Read(path) is { } study)
+            var (path, selection) = same.First();
+            SelectsArms |= selection is not null;
+            if (selection is not null)
+                AddStudy(selection.Study.Select([.. same.SelectMany(one => one.Selection!.Names).Distinct()]), selection.Folder);
+            else if (StudyFile.Read(path) is { } study)
                 AddStudy(study, Path.GetFullPath(path));
             else
                 Array.ForEach(RunFolder.ExpandDirectory(path), AddRun);
@@ -34,6 +40,9 @@ internal sealed class ComparedDirectories
 
     /// <summary>What the tables do not say about the inputs and the age of their runs.</summary>
     public List<string> Warnings { get; } = [];
+
+    /// <summary>Whether an argument is an arm of a study.</summary>
+    public bool SelectsArms { get; }
 
     public bool AreStudies => _studies.Count == _count;
 

@@ -9,13 +9,14 @@ internal sealed class SharedKeys(Catalogue catalogue, List<string> notes)
     /// <summary>Removes the keys that only other arms accept. A key that none accepts stays, so that loading reports its error.</summary>
     public ArmSource[] RemoveForeign(ArmSource[] arms)
     {
-        var reduced = Array.ConvertAll(arms, arm => RemoveForeignSets(arm, arms));
+        AlgorithmEntry[] algorithms = [.. arms.Select(FindEntry).OfType<AlgorithmEntry>()];
+        var reduced = Array.ConvertAll(arms, arm => RemoveForeignSets(arm, algorithms));
         return Array.ConvertAll(reduced, arm => RemoveForeignTuning(arm, reduced));
     }
 
-    private ArmSource RemoveForeignSets(ArmSource arm, ArmSource[] arms)
+    private ArmSource RemoveForeignSets(ArmSource arm, AlgorithmEntry[] algorithms)
     {
-        if (arm.Failure is not null || FindEntry(arm) is not { } own)
+        if (FindEntry(arm) is not { } own)
             return arm;
         List<string> sets = [];
         foreach (var set in arm.Sets)
@@ -27,7 +28,8 @@ internal sealed class SharedKeys(Catalogue catalogue, List<string> notes)
                 sets.Add(set);
         }
 
-        if (!IsForeign(entry => entry.Kind == AlgorithmKind.Gossip) || !ExperimentFile.HasSection(arm.Path, sets, Topology))
+        var inheritsTopology = ExperimentFile.HasSection(arm.Path, sets, Topology) && arm.ListWritten(Topology).Length == 0;
+        if (!inheritsTopology || !IsForeign(entry => entry.Kind == AlgorithmKind.Gossip))
             return arm with { Sets = [.. sets] };
         notes.Add($"{arm.Name} is not decentralised, so the topology applies only to other arms.");
         return arm with
@@ -36,7 +38,7 @@ internal sealed class SharedKeys(Catalogue catalogue, List<string> notes)
             Tuned = Array.FindAll(arm.Tuned, tuned => !Configuration.IsIn(tuned.Key, Topology)),
         };
 
-        bool IsForeign(Func<AlgorithmEntry, bool> accepts) => !accepts(own) && arms.Select(FindEntry).OfType<AlgorithmEntry>().Any(accepts);
+        bool IsForeign(Func<AlgorithmEntry, bool> accepts) => !accepts(own) && algorithms.Any(accepts);
     }
 
     private ArmSource RemoveForeignTuning(ArmSource arm, ArmSource[] arms)
@@ -56,6 +58,11 @@ internal sealed class SharedKeys(Catalogue catalogue, List<string> notes)
         return catalogue.Algorithms.Any(entry => entry.Name == name && entry.Options.All(own => own.Name != option));
     }
 
-    private AlgorithmEntry? FindEntry(ArmSource arm) =>
-        arm.AlgorithmOverride is null ? null : catalogue.Algorithms.FirstOrDefault(entry => entry.Name == arm.Name);
+    private AlgorithmEntry? FindEntry(ArmSource arm)
+    {
+        if (!arm.SharesFile || arm.Failure is not null || arm.Tuned.Any(tuned => SweepRules.SelectsAlgorithm(tuned.Key)))
+            return null;
+        var name = ExperimentFile.FindAlgorithmName(arm.Path, arm.Sets);
+        return catalogue.Algorithms.FirstOrDefault(entry => entry.Name == name);
+    }
 }

@@ -17,34 +17,45 @@ internal static class VariedAlgorithms
             return files;
         if (varied.Length > 1)
             throw new InputException($"--vary {key.Key}: the algorithm is varied twice; put all values into one --vary.");
-        if (files.Any(one => one.IsEntry))
+        if (files.Length > 1 && files.All(one => one.IsEntry && one.Path == files[0].Path))
             throw new InputException($"--vary {key.Key}: the file already has arms; add each algorithm there, and remove this option.");
         if (files is not [var file])
             throw new InputException($"--vary {key.Key}: each value is an arm; give only one experiment file, or remove this option.");
-        ArmSource[] arms = [.. key.Values.Select(value => CreateArm(file, $"{key.Key}={value}"))];
+        ArmSource[] arms = [.. key.Values.Zip(NameArms(key), (value, name) => CreateArm(file, $"{key.Key}={value}", name))];
         var tuned = file.Tuned.Select(one => one.Key).Where(SweepRules.SelectsAlgorithm);
         string[] errors =
         [
             .. SweepRules.ListConflicts(key.Key, tuned, sets),
             .. from same in arms.GroupBy(arm => arm.Name)
                where same.Count() > 1
-               select $"--vary {key.Key}: two arms would be named {same.Key}; list it once, and vary its option with "
-                   + "--vary algorithm.OPTION=A,B, or list them under the key arms of the file.",
+               select $"--vary {key.Key}: two arms would be named {same.Key}; list it once.",
         ];
         return errors.Length == 0 ? arms : throw new InputException(errors);
     }
 
-    private static ArmSource CreateArm(ArmSource file, string assignment)
+    // Arms of the same algorithm are named by the options in which they differ, as in "fedprox (mu 0.1)".
+    private static IEnumerable<string> NameArms(SearchedKey key)
+    {
+        var labels = key.Values.Select(value => (Name: ReadName($"{key.Key}={value}"), SearchedKey.SplitLabel(value).Options)).ToArray();
+        return from label in labels
+               let namesakes = Array.FindAll(labels, other => other.Name == label.Name)
+               let own = label.Options.Where(option => !namesakes.All(other => other.Options.Contains(option))).ToArray()
+               select own.Length == 0 ? label.Name : $"{label.Name} ({string.Join(", ", own)})";
+    }
+
+    private static string ReadName(string assignment)
     {
         var root = Overrides.Apply(new(new("", 0), []), assignment, new());
-        if (root.Find("algorithm", "name") is not ScalarNode { IsNull: false, Text: var name })
-        {
-            throw new InputException(
-                $"--vary {assignment}: expected names, as in --vary algorithm.name=fedavg,fedau, or sections, as in {Example}.");
-        }
+        return root.Find("algorithm", "name") is ScalarNode { IsNull: false, Text: var name } ? name : throw new InputException(
+            $"--vary {assignment}: expected names, as in --vary algorithm.name=fedavg,fedau, or sections, as in {Example}.");
+    }
 
+    private static ArmSource CreateArm(ArmSource file, string assignment, string name)
+    {
         // Each arm gets its own directory of runs.
-        var experimentName = $"name=\"{ExperimentFile.MakeName(name)}\"";
-        return file with { Name = name, Sets = [experimentName, .. file.Sets, assignment], AlgorithmOverride = assignment };
+        var experimentName = $"name=\"{ExperimentFile.MakeName(name.TrimEnd(')'))}\"";
+        var selects = file.Sets.ToLookup(FileArms.IsSelection);
+        string[] own = [.. selects[true], experimentName, .. selects[false], assignment];
+        return file with { Name = name, Sets = own, AlgorithmOverride = assignment, Entry = null };
     }
 }

@@ -6,17 +6,13 @@ internal static class TuningNotes
     private const double Rounding = 1e-12;
 
     /// <param name="arms">The arms of one setting.</param>
-    public static IEnumerable<ArmNote> Collect(IReadOnlyList<Arm> arms)
-    {
-        var most = arms.Max(arm => arm.Origin?.Tuning?.Listed.Count()) ?? 0;
-        return
-            from arm in arms
-            where arm.Origin?.Tuning is not null
-            from text in Describe(arm.Origin!.Tuning!, arm.Runs, most)
-            select new ArmNote(arm, text);
-    }
+    public static IEnumerable<ArmNote> Collect(IReadOnlyList<Arm> arms) =>
+        from arm in arms
+        where arm.Origin?.Tuning is not null
+        from text in Describe(arm.Origin!.Tuning!, arm.Runs)
+        select new ArmNote(arm, text);
 
-    private static IEnumerable<string> Describe(TuningResult tuning, IReadOnlyList<ScoredRun> runs, int mostListed)
+    private static IEnumerable<string> Describe(TuningResult tuning, IReadOnlyList<ScoredRun> runs)
     {
         foreach (var key in tuning.Chosen.Keys.Where(key => key != tuning.Edge))
         {
@@ -31,8 +27,6 @@ internal static class TuningNotes
             yield return $"{unit} changes what the loss measures, so its values cannot be ranked, and only one was considered.";
         if (runs.Any(run => run.Manifest.Privacy is not null))
             yield return "ε covers a single run and does not include the hyperparameter search.";
-        if (tuning.Listed.Count() < mostListed)
-            yield return "fewer values were tried than for other arms.";
         if (tuning.Unranked is null && HasTie(tuning))
         {
             var distance = tuning.TieMargin > 0 ? "within two validation samples of" : "the same as";

@@ -12,7 +12,7 @@ internal sealed class ArmLayout(ArmComparison comparison, bool showsTuning = fal
 
     public string Caption => Captions.DescribeStudy(comparison, _fields.Numbers);
 
-    public string LatexCaption => Caption;
+    public string LatexCaption => Caption + (comparison.Names.Count > 1 ? Captions.BoldBest : "");
 
     public string? MeasureLine => null;
 
@@ -75,13 +75,13 @@ internal sealed class ArmLayout(ArmComparison comparison, bool showsTuning = fal
 
     public string WriteMarkdown() => TableText.WriteMarkdown(FillColumns());
 
-    /// <summary>The best arm is bold if it is better than the baseline.</summary>
+    /// <summary>The best mean of the arms that can be compared is bold.</summary>
     public string WriteLatex(OtherMetrics others)
     {
-        var best = comparison.Rows.Where(row => row is { Mean: not null, Obstacle: null })
-            .MaxBy(row => row.Measure.IsMaximised ? row.Mean : -row.Mean);
+        var best = TableFields.SelectBest(comparison.Results).Select(result => result.Row.Name).ToHashSet();
         Column[] columns = [Columns[0], .. Columns.Where(column => column.Heading is not ("" or "bytes" or "bytes up" or "grads"))];
-        var rows = comparison.Rows.Select(row => string.Join(" & ", columns.Select((column, i) => LatexCell(row, column, i, row == best))));
+        var rows = from row in comparison.Rows
+                   select string.Join(" & ", columns.Select((column, i) => LatexCell(row, column, i, best.Contains(row.Name))));
         if (comparison.Rows.Count > 1 && columns[2].Heading.Length > MaxLatexHeading)
             columns[2] = columns[2] with { Heading = "vs baseline" };
         var head = string.Join(" & ", columns.Select(column => Escapes.Latex(column.Heading)));
@@ -120,7 +120,7 @@ internal sealed class ArmLayout(ArmComparison comparison, bool showsTuning = fal
     // There is no column of verdicts, so what replaces a verdict goes into that of the differences.
     private static string LatexCell(ArmRow row, Column column, int place, bool isBest) => (place, Escapes.Latex(column.Cell(row))) switch
     {
-        (1, var result) when isBest && row.Verdict == "better" => $"\\textbf{{{result}}}",
+        (1, var result) when isBest => $"\\textbf{{{result}}}",
         (2, "") when row.Obstacle is { } obstacle => obstacle.Reason,
         (2, var difference) when row.HasTooFewSeeds => $"{difference} ({row.Wording})",
         (2, var difference) when row is { Obstacle: not null, Difference: not null } => $"{difference} ({row.Wording})",

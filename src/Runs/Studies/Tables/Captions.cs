@@ -7,6 +7,8 @@ internal static class Captions
     private const string AllDiverged =
         "Every run diverged, so there is no result. A smaller local.learning_rate or local.clip_norm usually helps.";
 
+    public const string BoldBest = " The best mean of the arms is bold.";
+
     public static string DescribeStudy(ArmComparison comparison, StudyNumbers numbers)
     {
         var seeds = comparison.Rows.Max(row => row.Seeds);
@@ -15,17 +17,17 @@ internal static class Captions
         var setting = comparison.Scores[0];
         var first = DescribeScore([setting]);
         if (seeds == 1)
-            return first + SingleSeed;
+            return first + SingleSeed + DescribeArms(comparison);
         var compared = comparison.Measure.IsGeometric ? "Ratios" : "Differences";
         var paired = comparison.Arms.Count == 1
             ? ""
-            : $" {compared} are paired by seed. {DescribeConfidence(comparison.Arms.Count - 1, comparison.Level)}";
+            : $" {compared} are paired by seed. {DescribeConfidence(comparison.Arms.Count - 1, comparison.Level, comparison.HolmFamily)}";
         var target = setting is { Target: null } or { Measure.Goal: not null }
             ? ""
             : $" \"to {numbers.Target}\": median {(setting.HasTimeLimit ? "time" : "rounds")} to reach it.";
         var hasUnscoredRounds = !setting.HasEarlyStops && setting.Arms.Any(setting.OutlastsBudget);
         var costs = hasUnscoredRounds ? " The costs and the rounds to the target cover whole runs." : "";
-        return $"{first}, {DescribeSpread(comparison.Measure, seeds)}.{paired}{target}{costs}";
+        return $"{first}, {DescribeSpread(comparison.Measure, seeds)}.{DescribeArms(comparison)}{paired}{target}{costs}";
     }
 
     /// <param name="hasDifferences">Whether the table shows them, or only the verdicts.</param>
@@ -36,27 +38,50 @@ internal static class Captions
             return AllDiverged;
         var first = DescribeScore(scored);
         if (sweep.Seeds.Count == 1)
-            return first + SingleSeed;
-        var results = $"{first}, {DescribeSpread(sweep.Measure, sweep.Seeds.Count)}.";
-        if (sweep.Names.Any(sweep.IsConstant))
-            results += $" Empty cells repeat the first, because {sweep.Settings[0].Names[0]} does not apply to that arm.";
+            return first + SingleSeed + DescribeArms(sweep);
+        var results = $"{first}, {DescribeSpread(sweep.Measure, sweep.Seeds.Count)}.{DescribeArms(sweep)}";
+        if (hasDifferences && sweep.Names.Any(sweep.IsConstant))
+            results += $" Empty cells repeat the first, because {sweep.Settings[0].Names[0]} is not varied in that arm.";
         if (sweep.Family == 0)
             return results;
         var compared = sweep.Measure.IsGeometric
             ? "Ratios are paired by seed, with confidence intervals"
             : "Differences are paired by seed, with confidence intervals [±]";
+        var confidence = DescribeConfidence(sweep.Family, sweep.Level, sweep.HolmFamily);
         return hasDifferences
-            ? $"{results} {compared} and the verdicts ▲ (better) and ▼ (worse). {DescribeConfidence(sweep.Family, sweep.Level)}"
+            ? $"{results} {compared} and the verdicts ▲ (better) and ▼ (worse). {confidence}"
             : $"{results} An up or down triangle marks a result that is significantly better or worse than {sweep.Baseline.Title} "
                 + $"(paired t tests, Holm, {NumberFormat.Level(1 - sweep.Level)}), and a question mark one that cannot be compared.";
     }
 
-    public static string DescribeConfidence(int comparisons, double level)
+    /// <param name="shown">The number of comparisons in the table.</param>
+    /// <param name="covered">The number that Holm's procedure covers, if that is more.</param>
+    public static string DescribeConfidence(int shown, double level, int covered = 0)
     {
         var confidence = NumberFormat.Level(1 - level);
-        return comparisons == 1
-            ? $"The confidence level is {confidence}."
-            : $"The {comparisons} verdicts hold jointly at {confidence} (Holm). Each interval on its own has at least that confidence.";
+        var reason = level < StudyFile.FirstLevel ? ", because seeds were added after an earlier table" : "";
+        var verdicts = covered > shown ? $"{covered} verdicts, including those of arms that are left out," : $"{shown} verdicts";
+        return Math.Max(shown, covered) == 1
+            ? $"The confidence level is {confidence}{reason}."
+            : $"The {verdicts} hold jointly at {confidence} (Holm){reason}. Each interval on its own has at least that confidence.";
+    }
+
+    // What the study has done to some arms.
+    private static string DescribeArms(ArmComparison comparison)
+    {
+        var weighted = JoinNames(comparison.Results.Where(result => result.Arm.Origin?.HasSharedWeights == true));
+        var budget = comparison.Options.At;
+        var free = JoinNames(comparison.Results.Where(result => budget != Budget.Rounds && result.Scores.Spent(result.Arm, budget) == 0));
+        var kept = from result in comparison.Results
+                   from key in result.Arm.KeptKeys
+                   group result by key into same
+                   let whose = same.DistinctBy(result => result.Arm.Name).Count() == 1 ? "its" : "their"
+                   select $" {JoinNames(same)} kept {whose} own {same.Key}.";
+        return string.Concat(kept)
+            + (weighted == "" ? "" : $" To match the other arms, the study sets weighting: uniform for {weighted}, in place of samples.")
+            + (free == "" ? "" : $" Runs that spend none of the budget ({free}) are scored at their own end.");
+
+        static string JoinNames(IEnumerable<ArmResult> results) => RunInput.JoinLabels(results.Select(one => one.Arm.Name).Distinct());
     }
 
     private static string DescribeSpread(Measure measure, int seeds) => measure.IsGeometric

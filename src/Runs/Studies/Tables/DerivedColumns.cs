@@ -8,7 +8,8 @@ internal static class DerivedColumns
     {
         Arm[] arms = [.. results.Select(result => result.Arm)];
         var shown = arms.SelectMany(arm => arm.Setting.Values.Keys.Concat(arm.Origin?.TunedKeys ?? []));
-        var differing = Configuration.Differing([.. arms.Select(arm => arm.Keys)]);
+        IReadOnlyDictionary<string, string>[] keys = [.. arms.Select(arm => arm.Keys)];
+        var differing = Configuration.Differing(keys).Where(key => key != DerivedValues.Eta).Union(Configuration.Contrasting(keys));
         return [.. arms.SelectMany(arm => DerivedValues.ListForSteps(arm.Keys)).Intersect(differing).Except(shown)];
     }
 

@@ -9,6 +9,9 @@ internal sealed record SweepRow(string Name, IReadOnlyList<string> Cells, bool I
     /// <summary>Whether equal neighbouring cells are one heading.</summary>
     internal bool IsSpanning { get; init; }
 
+    /// <summary>The indices of the cells that are bold in LaTeX.</summary>
+    internal IReadOnlyList<int> Bold { get; init; } = [];
+
     /// <summary>Returns each text with its first column and its number of columns.</summary>
     public IEnumerable<(string Text, int Start, int Count)> ListSpans()
     {
@@ -43,6 +46,7 @@ internal sealed record SweepBlock(string Title, IReadOnlyList<SweepRow> Head, IR
     {
         return new(Title, [.. Head.Select(SliceRow)], [.. Rows.Select(SliceRow)]);
 
-        SweepRow SliceRow(SweepRow row) => row with { Cells = [.. row.Cells.Skip(start).Take(count)] };
+        SweepRow SliceRow(SweepRow row) =>
+            row with { Cells = [.. row.Cells.Skip(start).Take(count)], Bold = [.. row.Bold.Select(index => index - start)] };
     }
 }

@@ -46,7 +46,8 @@ internal static class SweepLatex
         var rules = "";
         foreach (var (text, start, count) in row.ListSpans())
         {
-            cells.Add(count == 1 ? Escapes.Latex(text) : $@"\multicolumn{{{count}}}{{c}}{{{Escapes.Latex(text)}}}");
+            var cell = row.Bold.Contains(start) ? $@"\textbf{{{Escapes.Latex(text)}}}" : Escapes.Latex(text);
+            cells.Add(count == 1 ? cell : $@"\multicolumn{{{count}}}{{c}}{{{cell}}}");
             if (count > 1)
                 rules += $@" \cmidrule(l){{{start + 2}-{start + count + 1}}}";
         }
@@ -62,7 +63,10 @@ internal static class SweepLatex
 
     private static SweepBlock Transpose(SweepBlock block)
     {
-        var rows = block.Head[0].Cells.Select((value, i) => new SweepRow(value, [.. block.Rows.Select(column => column.Cells[i])]));
+        var rows = block.Head[0].Cells.Select((value, i) => new SweepRow(value, [.. block.Rows.Select(column => column.Cells[i])])
+        {
+            Bold = [.. block.Rows.Index().Where(column => column.Item.Bold.Contains(i)).Select(column => column.Index)],
+        });
         return new(block.Title, [new(block.Head[0].Name, [.. block.Rows.Select(column => column.Name)])], [.. rows]);
     }
 

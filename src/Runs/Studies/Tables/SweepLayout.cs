@@ -18,7 +18,7 @@ internal sealed class SweepLayout(ArmComparison sweep) : ITableLayout
 
     public string Caption => Captions.DescribeSweep(sweep, hasDifferences: true);
 
-    public string LatexCaption => Captions.DescribeSweep(sweep, hasDifferences: false);
+    public string LatexCaption => Captions.DescribeSweep(sweep, hasDifferences: false) + (sweep.Names.Count > 1 ? Captions.BoldBest : "");
 
     public string? MeasureLine => sweep.Measure.Title + (sweep.Measure.IsShare ? " in %" : "");
 
@@ -44,7 +44,7 @@ internal sealed class SweepLayout(ArmComparison sweep) : ITableLayout
         var blocks = Blocks.Zip(sweep.Blocks, (block, values) => block with
         {
             Head = [block.Head[0]],
-            Rows = [.. sweep.Names.Select(name => CreateRow(name, Escapes.OneLine(name), values.Settings, MarkResult)!)],
+            Rows = [.. sweep.Names.Select(name => CreateLatexRow(name, values.Settings))],
         });
         return $"{SweepLatex.Preamble}\n{SweepLatex.Write(SweepLatex.FitToPage([.. blocks]))}";
     }
@@ -135,6 +135,19 @@ internal sealed class SweepLayout(ArmComparison sweep) : ITableLayout
             return null;
         var isRepeated = sweep.IsConstant(name) && cells.Distinct().Count() == 1;
         return new(title, [.. cells.Select((cell, i) => isRepeated && i > 0 ? "" : cell ?? NumberFormat.Missing)]);
+    }
+
+    private SweepRow CreateLatexRow(string name, Setting[] settings)
+    {
+        var results = Array.ConvertAll(settings, setting => sweep.ResultOf(name, setting));
+        return new(Escapes.OneLine(name), [.. results.Select(result => result is null ? NumberFormat.Missing : MarkResult(result))])
+        {
+            Bold = [.. settings.Index().Where(setting => IsBest(setting.Item)).Select(setting => setting.Index)],
+        };
+
+        bool IsBest(Setting setting) =>
+            TableFields.SelectBest([.. sweep.Names.Select(arm => sweep.ResultOf(arm, setting)).OfType<ArmResult>()])
+                .Any(result => result.Arm.Name == name);
     }
 
     private string MarkResult(ArmResult result) => $"{Result(result)} {(result.Row.Obstacle is null ? result.Row.Mark : "?")}".TrimEnd();

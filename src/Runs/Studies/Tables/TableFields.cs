@@ -29,6 +29,16 @@ internal sealed class TableFields(ArmComparison comparison)
     public static string FormatRoundsToTarget(ArmRow row) =>
         (double.IsFinite(row.RoundsToTarget) ? NumberFormat.Count(row.RoundsToTarget) : NumberFormat.Missing) + CountReached(row);
 
+    /// <summary>Returns the results of one setting with the best mean, among those without an obstacle. A single arm has none.</summary>
+    public static ArmResult[] SelectBest(IReadOnlyList<ArmResult> results)
+    {
+        ArmResult[] ranked = [.. results.Where(result => result.Row is { Mean: not null, Obstacle: null })];
+        if (ranked.Length < 2)
+            return [];
+        var best = ranked[0].Row.Measure.Best(ranked.Select(result => result.Row.Mean!.Value));
+        return Array.FindAll(ranked, result => result.Row.Mean == best);
+    }
+
     public static string CountReached(ArmRow row) => row.Reached == row.Seeds ? "" : $" ({row.Reached}/{row.Seeds})";
 
     /// <summary>Returns the cost of whole runs as a multiple of the baseline's, or null if it is unknown.</summary>

@@ -24,6 +24,15 @@ internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candid
     /// <summary>The number of seeds over which each candidate is averaged.</summary>
     public int TuningSeeds { get; init; } = 1;
 
+    /// <inheritdoc cref="StudyArm.Shared"/>
+    public IReadOnlyList<string> SharedKeys { get; init; } = [];
+
+    /// <inheritdoc cref="StudyArm.HasEarlierTuning"/>
+    public bool HasEarlierTuning { get; init; }
+
+    /// <summary>The columns of its stored tuning runs, which further ones get too. Null if they are those of its experiments.</summary>
+    public RequestedColumns? TrialColumns { get; init; }
+
     /// <summary>The number of its tuning runs.</summary>
     public int Trials => Distinct.Count > 1 ? Distinct.Count * TuningSeeds : 0;
 

@@ -50,7 +50,8 @@ public sealed class ExperimentRulesTests
     [InlineData("data.clients=1", "data.clients: a topology needs at least 2 nodes; use at least 2 clients")]
     [InlineData("topology={ kind: random-regular, degree: 4 }", "topology.degree: no graph of 4 nodes has degree 4; the degree must be less than 4, and degree times nodes must be even")]
     [InlineData("topology={ kind: small-world, k: 3, p: 0.1 }", "topology.k: 3 neighbours per node are not possible with 4 nodes; use an even number less than 4")]
-    [InlineData("compression.up.kind=natural", "compression.up: gossip sends uncompressed messages or has built-in compression; remove this key")]
+    [InlineData("compression.up.kind=natural", "compression.up: gossip sends uncompressed messages or has built-in compression; remove this key, "
+        + "or use choco_sgd for gossip with a compressor")]
     public void Topologies_MustFitTheNodes(string set, string fault) =>
         Assert.EndsWith(": " + fault, Assert.Single(FaultsOf("algorithm.name=gossip", "topology.kind=ring", set)));
 

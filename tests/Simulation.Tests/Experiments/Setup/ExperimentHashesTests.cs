@@ -12,6 +12,10 @@ public sealed class ExperimentHashesTests
 {
     private static readonly string _list = SourceTree.Path("tests/stored/experiment-hashes.csv");
 
+    // These had the key when their lines were written.
+    private static readonly string[] _formerlyUniform =
+        ["examples/baselines/fedavg.yaml", "examples/core-algorithms/client-drift.yaml", "examples/core-algorithms/participation.yaml"];
+
     [Long]
     [Fact]
     public void FilesResolveToTheSameText_ForEver()
@@ -36,9 +40,10 @@ public sealed class ExperimentHashesTests
     private static string Resolve(string file, string? known)
     {
         var path = SourceTree.Path(file);
-        var experiment = ExperimentFile.Load(path) with { Device = "cpu", Parallelism = 2 };
+        string[] sets = _formerlyUniform.Contains(file) ? ["algorithm.weighting=uniform"] : [];
+        var experiment = ExperimentFile.Load(path, sets) with { Device = "cpu", Parallelism = 2 };
         var earlier = DefaultChange.All
-            .Where(change => change.Matters(experiment) && (change.AppliesIfSet || !ExperimentFile.HasKey(path, [], change.Key)))
+            .Where(change => change.Matters(experiment) && (change.AppliesIfSet || !ExperimentFile.HasKey(path, sets, change.Key)))
             .ToArray();
         var current = Hash([]);
         return current != known && earlier.Length > 0 && (Hash(earlier) == known || Hash([.. earlier.Except([DefaultChange.Placement])]) == known)

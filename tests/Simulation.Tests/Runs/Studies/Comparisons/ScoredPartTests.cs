@@ -38,7 +38,7 @@ public sealed class ScoredPartTests : IDisposable
         Assert.Equal(0.4, table.Comparison.Rows[1].Mean);
         Assert.Contains($"the last quarter of {limit},", table.Caption);
         Assert.EndsWith("cover whole runs.", table.Caption);
-        Assert.StartsWith("short: still improving", Assert.Single(table.Notes));
+        Assert.Empty(table.Notes);
         Assert.DoesNotContain("at equal bytes", new ArmLayout(table.Comparison).Headings);
     }
 
@@ -58,7 +58,7 @@ public sealed class ScoredPartTests : IDisposable
 
         var rows = new SweepLayout(table.Comparison).Blocks[0].Rows.ToDictionary(row => row.Name, row => row.Cells[1]);
         Assert.Equal(("90.0 ± 0.0", "−40.0", "×4.0", "×4.0"), (rows["long"], rows["at equal grads"], rows["bytes"], rows["grads"]));
-        Assert.StartsWith("short and long: still improving", Assert.Single(table.Notes, note => note.Contains("improving")));
+        Assert.Single(table.Notes, note => note.StartsWith("More than one setting", StringComparison.Ordinal));
     }
 
     // The axis has 16 rounds on 252 points, from x = 34.

@@ -63,16 +63,14 @@ public sealed class StudyTests : IDisposable
     }
 
     [Fact]
-    public async Task AStudy_ForgetsNothingWithoutAWord()
+    public async Task AChangedArm_IsRejected_ButNotTheRemovalOfAnother()
     {
         var folder = In("study");
         await RunAsync(folder, 1, int.MaxValue, "fedavg", "scaffold");
 
         var fault = Assert.Throws<InputException>(() => new Study(folder, [Arm("fedavg", "rounds=3")], 1));
 
-        Assert.Equal(2, fault.Faults.Count);
-        Assert.Contains("this study also has scaffold", fault.Faults[0]);
-        Assert.Contains("fedavg.yaml: the study already has an arm of this name", fault.Faults[1]);
+        Assert.Contains("fedavg.yaml: the study already has an arm of this name", Assert.Single(fault.Faults));
     }
 
     [Fact]
@@ -127,7 +125,7 @@ public sealed class StudyTests : IDisposable
 
         Assert.Contains(study.Warnings, warning => warning.EndsWith("so the choice is among 2.", StringComparison.Ordinal));
         Assert.Equal("0.5", StudyFile.Read(study.Folder)!.Arms[0].Search!.Chosen["local.learning_rate"]);
-        Assert.Equal([20, 20, 20], Directory.GetFiles(In("study/tuning"), "manifest.json", SearchOption.AllDirectories).Select(path => Manifest.Read(path).Rounds));
+        Assert.Equal([20, 20, 20, 20, 20], Directory.GetFiles(In("study/tuning"), "manifest.json", SearchOption.AllDirectories).Select(path => Manifest.Read(path).Rounds));
     }
 
     [Fact]

@@ -59,14 +59,16 @@ public sealed class VerdictNotesTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0.011, true)]
-    [InlineData(0.009, false)]
-    public void AnArmThatGainsAPointWithEverySeed_IsStillImproving(double smallest, bool expected)
+    [InlineData(0.011, 0.55, true)]
+    [InlineData(0.009, 0.55, false)]
+    [InlineData(0.011, 0.6, false)]
+    public void AnArmThatGainsAPointWithEverySeed_IsStillImproving_IfItMayCloseTheGap(double smallest, double rival, bool expected)
     {
         double[] gains = [0.05, smallest, 0.05];
         var runs = gains.Select((gain, i) => _folder.Run("fedavg", (ulong)i, [0, 0, 0, 0, 0.4, 0.6, 0.6 + gain, 0.4 + gain]));
+        var flat = gains.Select((_, i) => _folder.Run("fedau", (ulong)i, [.. Enumerable.Repeat(rival, 8)]));
 
-        var notes = ListNotes(new Arm("a", [.. runs]));
+        var notes = ListNotes(new Arm("a", [.. runs]), new Arm("b", [.. flat]));
 
         Assert.Equal(expected, notes.Any(note => note.StartsWith("a: still improving", StringComparison.Ordinal)));
     }

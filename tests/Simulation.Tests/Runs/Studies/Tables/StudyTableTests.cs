@@ -28,7 +28,6 @@ public sealed class StudyTableTests : IDisposable
             scaffold  76.5 ± 0.6  +2.1 (−0.4 to +4.6)  not significant        4   ×2.0   ×1.0
             fedspeed  78.3 ± 0.8  +3.8 (+0.8 to +6.9)  better                 4   ×1.0   ×1.0
             """, string.Join('\n', table.Split('\n')[..6]));
-        Assert.Contains("Seeds needed for an 80 % chance of a significant difference: about 53 for\n  fedprox, about 9 for scaffold.", table);
         Assert.All(table.Split('\n')[6..], line => Assert.InRange(line.Length, 0, 80));
     }
 
@@ -95,7 +94,6 @@ public sealed class StudyTableTests : IDisposable
 
         Assert.Equal("1.68 ± 0.33", new ArmLayout(table.Comparison).Cells(table.Comparison.Rows[0]).ElementAt(1));
         Assert.Equal([result, difference], new ArmLayout(table.Comparison).Cells(table.Comparison.Rows[1]).Skip(1).Take(2));
-        Assert.DoesNotContain("Seeds needed", table.ToString());
     }
 
     [Fact]
