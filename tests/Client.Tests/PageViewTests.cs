@@ -135,7 +135,7 @@ public sealed class PageViewTests : IDisposable
         await ChooseSeedsAsync(browser, "difference");
         await browser.EvaluateAsync("document.querySelectorAll('#charts details').forEach(table => table.open = true)");
         await browser.WaitAsync("document.querySelector('[data-chart=train_loss-difference] details data')");
-        var differences = new[] { last[0] - last[2], last[1] - last[3] };
+        var differences = new[] { last[2] - last[0], last[3] - last[1] };
         Assert.Equal([differences.Average(), differences.Min(), differences.Max()], (await ChartAsync(browser, "train_loss-difference"))[^3..]);
         Assert.Empty(browser.Errors);
     }

@@ -57,7 +57,7 @@ public sealed class ReportedResultTests : IDisposable
     }
 
     [Fact]
-    public async Task RunAtChanceLevel_SaysSoBeforeItEnds_AndItsStudyNamesIt()
+    public async Task AShortRunAtChanceLevel_SaysSoAtItsEnd_AndItsStudyNamesIt()
     {
         // The steps are too small for float32, so all classes keep the same score.
         var stuck = _folder.Write("stuck.yaml", Common.Replace("linear", "linear, init: zeros").Replace("0.3", "1e-60") + "algorithm: { name: fedavg }");
@@ -68,7 +68,8 @@ public sealed class ReportedResultTests : IDisposable
         Assert.DoesNotContain("Consider stopping", study);
         Assert.Contains("stuck: every run learned nothing", study);
         Assert.DoesNotMatch("good.* learned nothing|warning: good", study);
-        Assert.Matches("round 5/8.*\nwarning: .* at chance level since round 1.*\nround 6/8.*\nround 7/8", single);
+        Assert.DoesNotContain("Consider stopping", single);
+        Assert.Contains("no better than always predicting", single.Split("round 8/8")[1]);
     }
 
     [Fact]

@@ -38,12 +38,11 @@ public sealed class SweepCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task ASweep_CannotLoseAValueOrASeed_OrChangeItsKeysOrMetric()
+    public async Task ASweep_CannotLoseASeed_OrChangeItsKeysOrMetric()
     {
         await SweepAsync("--vary", $"{Alpha}=0.3,1");
         var stored = Read("study.json");
 
-        Assert.Contains("also has alpha 1, and values cannot be removed", await RejectedAsync("--vary", $"{Alpha}=0.3,10"));
         Assert.Contains($"this study varies {Alpha}", await RejectedAsync());
         Assert.Contains("this study measures the default metric", await RejectedAsync("--vary", $"{Alpha}=0.3,1", "--measure", "test_loss"));
         var (_, _, error) = await Captured.RunAsync("run", Arm("fedavg"), Arm("scaffold"), "--seeds", "1", "--vary", $"{Alpha}=0.3,1", "--out", _folder["sweep"]);
@@ -67,7 +66,7 @@ public sealed class SweepCommandTests : IDisposable
     [InlineData("--vary seed=1,2", "use --seeds")]
     [InlineData("--vary name=a,b", "does not affect the result")]
     [InlineData("--vary parallelism=1,2", "does not affect the result")]
-    [InlineData("--measure consensus_distance", "scaffold.yaml does not record consensus_distance; use one of test_accuracy, test_loss, train_loss.")]
+    [InlineData("--measure consensus_distance", "fedavg.yaml (and 1 more) does not record consensus_distance; use one of test_accuracy, test_loss, train_loss.")]
     [InlineData("--measure f1_macro", "request the metric in the evaluation section")]
     [InlineData("--measure bytes_up:min", "'bytes_up' is not a built-in evaluation column")]
     [InlineData("--measure test_dice", "as in test_dice:max")]
@@ -133,7 +132,8 @@ public sealed class SweepCommandTests : IDisposable
         Assert.Matches(@"\nfedavg +\S+ ± \S+ *\n", Read("table.txt"));
         Assert.StartsWith("identical: every round of 6 runs", await RunAsync("verify", _folder["sweep/study.zip"]));
         Assert.StartsWith(Read("table.txt").Split("\n\n")[0], await RunAsync("compare", _folder["sweep"], "--vary", key));
-        Assert.Contains("values cannot be removed", (await Captured.RunAsync([.. command, $"{key}={others}"])).Error);
+        Assert.Contains("4 kept, 2 to train", await RunAsync([.. command, $"{key}={others}"]));
+        Assert.Contains("The 3 verdicts, including", Read("table.txt").ReplaceLineEndings(" "));
     }
 
     [Fact]

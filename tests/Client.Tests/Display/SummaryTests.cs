@@ -36,6 +36,24 @@ public sealed class SummaryTests
         Assert.Equal(0.735, progress.Standing.FindBest(Measure.Accuracy));
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(200, 1)]
+    public void ARunAtChanceLevel_IsWarnedOnlyIfAMinuteRemains(double secondsSoFar, int warnings)
+    {
+        var plan = new PlanView("run", "fedavg", Clients: 2, Parameters: 2, Rounds: 8, DoneRounds: 0, Notes: []) { ChanceAccuracy = 0.1 };
+        var progress = new RunProgress(plan) { ReplayedSeconds = secondsSoFar };
+        var shown = new List<string?>();
+
+        for (var round = 1; round <= plan.Rounds; round++)
+        {
+            progress.Add(new() { Round = round, TestAccuracy = 0.1 });
+            shown.Add(progress.Warning);
+        }
+
+        Assert.Equal(warnings, shown.Count(warning => warning?.Contains("at chance level since round 1") == true));
+    }
+
     private static string Write(RunEnd end, RoundRecord round)
     {
         using var output = new CapturedText();

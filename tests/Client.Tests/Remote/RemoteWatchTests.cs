@@ -16,6 +16,7 @@ public sealed class RemoteWatchTests(ServedFolder served) : IClassFixture<Served
         Assert.Equal(ExitCode.Done, await watch.FollowAsync(id.Trim(), root: null, terminal.Error, CancellationToken.None));
 
         Assert.Equal(1, display.ReplayedShare);
+        Assert.InRange(display.Plan!.ChanceAccuracy!.Value, 0.1, 0.2);
     }
 
     [Theory]
@@ -44,6 +45,10 @@ public sealed class RemoteWatchTests(ServedFolder served) : IClassFixture<Served
     private sealed class EstimatedTime : IRunDisplay
     {
         public double ReplayedShare { get; private set; }
+
+        public PlanView? Plan { get; private set; }
+
+        public void Started(PlanView plan) => Plan = plan;
 
         public void Ended(RunEnd end, RunProgress progress) => ReplayedShare = progress.ReplayedSeconds / end.WallSeconds;
     }

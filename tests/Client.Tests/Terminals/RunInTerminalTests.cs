@@ -62,12 +62,12 @@ public sealed class RunInTerminalTests : IDisposable
     [LinuxFact]
     public void Study_EndsWithItsTableAndAllNotes()
     {
-        _folder.Write("other.yaml", CompareTests.Experiment.Replace("steps: 2", "steps: 3").Replace("rounds: 3", "rounds: 4"));
+        _folder.Write("other.yaml", CompareTests.Experiment + "\nevaluation: { every: 2 }");
 
-        using var study = Start("run small.yaml other.yaml --seeds 1");
+        using var study = Start("run small.yaml other.yaml --seeds 1 --measure rounds_to:0.99");
 
-        Assert.Matches(@"(?s)\nother .*\n\nMore than one setting differs", study.Finish());
-        Assert.Contains("More than one setting differs", File.ReadAllText(_folder["runs/study/table.txt"]));
+        Assert.Matches(@"(?s)\nother .*\n\nsmall and other: there is no result", study.Finish());
+        Assert.Contains("there is no result", File.ReadAllText(_folder["runs/study/table.txt"]));
     }
 
     [LinuxFact]

@@ -94,6 +94,9 @@ public sealed class RecoveryTests
             calls.Drops = call => call.Result is { } result && server.Store.RoundsFinished(result.At.Experiment) >= 4;
             id = (await server.Running.Submit(yaml)).Id;
             await server.Running.Reach(id, 4);
+
+            // An asynchronous run may have the results of two more rounds, and a round that ends during the stop is computed again.
+            await Wait.Pause(name == "asynchronous" ? 1000 : 0);
         }
 
         var history = server.Records.GetHistory(id);

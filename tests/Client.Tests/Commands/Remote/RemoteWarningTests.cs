@@ -13,7 +13,7 @@ public sealed class RemoteWarningTests(ServedFolder served) : IClassFixture<Serv
         """;
 
     [Theory]
-    [InlineData("fedavg", "warning: .* at chance level since round 1.*\n(waiting.*\n)*round 6/8")]
+    [InlineData("fedavg", "no better than always predicting")]
     [InlineData("ifca, clusters: 2", "Clients that chose each of the 2 models: [0-4], [0-4]")]
     public async Task WatchedRun_ReportsWhatALocalOneDoes(string algorithm, string pattern)
     {

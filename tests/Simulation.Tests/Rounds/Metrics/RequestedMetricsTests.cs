@@ -4,6 +4,9 @@ namespace Starling.Simulation.Tests.Rounds.Metrics;
 public sealed class RequestedMetricsTests : IDisposable
 {
     private const string Classes = "precision_macro,precision_weighted,recall_macro,recall_weighted,f1_macro,f1_weighted";
+    private const string OfNodes = "mean_node_precision_macro,mean_node_precision_weighted,mean_node_recall_macro,mean_node_recall_weighted,"
+        + "mean_node_f1_macro,mean_node_f1_weighted";
+
     private const string OfClients = "client_loss_worst_decile,client_loss_deviation";
     private const string Accuracies = ",client_accuracy_worst_decile,client_accuracy_deviation";
     private const string Arrays = "client client_accuracy client_loss confusion f1 precision recall rounds";
@@ -27,10 +30,10 @@ public sealed class RequestedMetricsTests : IDisposable
 
     [NumPyTheory]
     [InlineData("fedavg", Digits, "precision, recall, f1", $"{Classes},{OfClients}{Accuracies}", Arrays)]
-    [InlineData("dfedavg", Digits, "f1, recall, precision", $"{Classes},{OfClients}{Accuracies}", Arrays)]
+    [InlineData("dfedavg", Digits, "f1, recall, precision", $"{Classes},{OfClients}{Accuracies},{OfNodes}", Arrays)]
     [InlineData("fedavg", TwoClasses, "auc, precision, recall, f1", $"{Classes},auc,{OfClients}{Accuracies}", Arrays)]
     [InlineData("fedavg", Numbers, "rmse, mae, r2", $"rmse,mae,r2,{OfClients}", "client client_loss rounds")]
-    [InlineData("dfedavg", Numbers, "rmse, mae, r2", $"rmse,mae,r2,{OfClients},mean_node_loss", "client client_loss rounds")]
+    [InlineData("dfedavg", Numbers, "rmse, mae, r2", $"rmse,mae,r2,{OfClients},mean_node_loss,mean_node_rmse,mean_node_mae,mean_node_r2", "client client_loss rounds")]
     [InlineData("fedavg", Constant, "rmse, mae, r2", $"rmse,mae,r2,{OfClients}", "client client_loss rounds")]
     public void EveryColumnAndArray_IsThatOfNumPy(string algorithm, string data, string metrics, string columns, string arrays)
     {
@@ -101,6 +104,9 @@ public sealed class RequestedMetricsTests : IDisposable
                 error, spread = z[:, 0] - test_y, ((test_y - test_y.mean()) ** 2).sum()
                 e['rmse'], e['mae'], e['r2'] = (error ** 2).mean() ** 0.5, abs(error).mean(), 1 - (error ** 2).sum() / spread if spread else 0.0
             e['mean_node_loss'] = np.mean([losses(outputs(node, test_X), test_y).mean() for node in np.atleast_2d(nodes)])
+            if nodes.ndim == 2:
+                alone = [expected(node) for node in nodes]
+                e.update({'mean_node_' + name: np.mean([node[name] for node in alone]) for name in e if np.ndim(e[name]) == 0})
             own = [(outputs(nodes if nodes.ndim == 1 else nodes[c], X[client == c]), y[client == c]) for c in clients]
             e['client_loss'] = np.array([losses(z, y).mean() for z, y in own])
             e['client_loss_worst_decile'], e['client_loss_deviation'] = -worst(-e['client_loss']), e['client_loss'].std()
