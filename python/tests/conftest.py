@@ -34,6 +34,10 @@ ORDINARY_WORKERS = {"STARLING_PYTHON": sys.executable, "STARLING_TEST_FORKS": ""
 RESIDENT_ENGINE = ResidentEngine({**os.environ, "STARLING_PYTHON": sys.executable})
 
 
+def pytest_configure(config):
+    config.addinivalue_line("markers", "exhaustive: only `./starling test --exhaustive` runs it")
+
+
 def pytest_collection_modifyitems(items):
     if os.environ.get("STARLING_TEST_SECOND_PASS") == "1":
         left_out = Path(__file__).with_name("current-pytorch-only.txt").read_text().splitlines()
@@ -41,6 +45,8 @@ def pytest_collection_modifyitems(items):
     if os.environ.get("STARLING_TEST_FORM") == "short":
         kept = Path(__file__).with_name("oldest-pytorch.txt").read_text().splitlines()
         items[:] = [item for item in items if item.path.name in kept or f"{item.path.name}::{item.originalname}" in kept]
+    if os.environ.get("STARLING_TEST_FORM") != "full":
+        items[:] = [item for item in items if item.get_closest_marker("exhaustive") is None]
     # Otherwise every garbage collection scans all of PyTorch.
     gc.freeze()
     # tests/forking has raised the threshold for the imports, but some tests measure memory.

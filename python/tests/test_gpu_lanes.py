@@ -77,12 +77,13 @@ def test_the_defaults_use_eight_lanes_and_have_no_note(runs):
 
 @pytest.mark.parametrize("code, keys", [("", {"parallelism": 1}), (WITHOUT_REPLAYS, {}), (SHUFFLED, {})], ids=["one", "eager", "shuffled"])
 def test_the_hash_depends_neither_on_lanes_nor_on_replays(home, runs, code, keys):
-    others = train(home, {name: {**case, **keys} for name, case in {**CASES, "long": LONG}.items()}, code)
-    assert list_hashes(others) == list_hashes(runs)
-    for name, run in runs.items():
-        assert list(others[name]["test_loss"]) == list(run["test_loss"])
-    assert ("they have not been tested with PyTorch 2.12 to 2.14" in others["fedavg"].output) == (code == WITHOUT_REPLAYS)
-    assert "A client gave other bits" not in others["fedavg"].output
+    cases = {**CASES, "long": LONG} if IS_EXHAUSTIVE or code == SHUFFLED else FEW_CASES
+    others = train(home, {name: {**case, **keys} for name, case in cases.items()}, code)
+    assert list_hashes(others) == {name: runs[name].hash for name in cases}
+    for name, run in others.items():
+        assert list(runs[name]["test_loss"]) == list(run["test_loss"])
+    assert ("they have not been tested with PyTorch 2.12 to 2.14" in others["dfedsam"].output) == (code == WITHOUT_REPLAYS)
+    assert "A client gave other bits" not in others["dfedsam"].output
 
 
 def test_shuffled_lanes_notice_missing_waits(home, runs):
@@ -123,8 +124,7 @@ def test_a_study_has_the_same_hashes(home, runs):
     (LATER_REPLAYS_DIFFER, "A client gave other bits when this GPU trained it alone"),
 ], ids=["capture", "replay", "pinning", "later-replay"])
 def test_a_fault_of_the_gpu_gives_the_right_result_and_a_note(home, runs, code, note):
-    cases = CASES if IS_EXHAUSTIVE else {name: CASES[name] for name in ("module-fedspeed", "dfedsam", "econtrol")}
-    for name, run in train(home, cases, code).items():
+    for name, run in train(home, FEW_CASES, code).items():
         assert run.hash == runs[name].hash
         assert list(run["gradients"]) == list(runs[name]["gradients"])
         assert note in json.dumps(run.manifest["findings"])

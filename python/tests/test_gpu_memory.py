@@ -18,7 +18,7 @@ HIDDEN = 13_400 if IS_EXHAUSTIVE else 1340
 VECTOR = 4 * (75 * HIDDEN + 10)
 # Half of it holds three lanes.
 DEVICE = 112 * VECTOR
-RUNS = 20 if IS_EXHAUSTIVE else 6
+RUNS = 20
 LOGS_PEAK = """
 import starling._gpu.gpu
 operations = starling._gpu.gpu.Gpu.operations
@@ -68,11 +68,16 @@ def unlimited(home):
     return train(home, {"unlimited": fedspeed()})["unlimited"]
 
 
-def test_a_small_device_has_fewer_lanes_and_a_peak_that_grows_neither_with_clients_nor_with_runs(home, unlimited):
+def test_a_small_device_has_fewer_lanes(home, unlimited):
     run = train(home, {"few": fedspeed()}, SMALL)["few"]
     assert run.hash == unlimited.hash and "parallelism: 3\n" in (run.path / "experiment.yaml").read_text()
-    [few] = take_peaks(home)
+    assert take_peaks(home)[0] < DEVICE / VECTOR
 
+
+@pytest.mark.exhaustive
+def test_the_peak_grows_neither_with_clients_nor_with_runs(home):
+    train(home, {"few": fedspeed()}, SMALL)
+    [few] = take_peaks(home)
     train(home, {"many": fedspeed(clients=200, rounds=1)}, SMALL)
     [many] = take_peaks(home)
     code, output = call("run", "few.yaml", "--seeds", RUNS, "--out", "study", cwd=home, python=create_python(home, SMALL))

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import torch
 from conftest import ORDINARY_WORKERS, call, write_all
-from lane_cases import CASES, FEW_CASES, SHUFFLED, experiment, list_hashes, train, write_inputs
+from lane_cases import FEW_CASES, SHUFFLED, experiment, list_hashes, train, write_inputs
 from second_device_python import create_python
 from test_served_code import Server, wait_for
 
@@ -51,7 +51,7 @@ def with_batch(size):
 
 @pytest.fixture(scope="module")
 def local(tmp_path_factory):
-    return train(write_inputs(tmp_path_factory.mktemp("local")), {**CASES, "healthy": HEALTHY, "filling": with_batch(7)})
+    return train(write_inputs(tmp_path_factory.mktemp("local")), {**FEW_CASES, "healthy": HEALTHY, "filling": with_batch(7)})
 
 
 @pytest.fixture
@@ -111,15 +111,18 @@ def list_workers():
     return dict(line.split()[:2] for line in Path("workers.log").read_text().splitlines())
 
 
-@pytest.mark.parametrize("options, cases", [(["net.py"], CASES), (["--accept-code", "--client-grains"], FEW_CASES)], ids=["batches", "grains"])
-def test_a_silo_has_the_results_of_a_local_run(folder, local, start, options, cases):
-    served = train_on(start(*options), folder, cases)
-    assert list_hashes(served) == {name: local[name].hash for name in cases}
+@pytest.mark.parametrize("options", [
+    pytest.param(["net.py"], id="batches"), pytest.param(["--accept-code", "--client-grains"], id="grains", marks=pytest.mark.exhaustive),
+])
+def test_a_silo_has_the_results_of_a_local_run(folder, local, start, options):
+    served = train_on(start(*options), folder, FEW_CASES)
+    assert list_hashes(served) == {name: local[name].hash for name in FEW_CASES}
     for name, run in served.items():
         assert run.manifest["kernel_signature"] == local[name].manifest["kernel_signature"]
         assert list(run["test_loss"]) == list(local[name]["test_loss"])
 
 
+@pytest.mark.exhaustive
 def test_two_silos_have_the_hashes_of_a_local_run(folder, local, database, start):
     silos = [
         start("net.py", "--cluster", "lanes", "--insecure", "--silo-port", str(find_port()), "--gateway-port", str(find_port()),

@@ -241,7 +241,7 @@ def test_a_notebooks_file_has_the_source_of_its_classes_for_tracebacks(kernel, p
 
 
 def test_dict_arms_give_the_table_of_a_file_with_arms(tmp_path):
-    shared = {**DIGITS, "rounds": 2, "topology": {"kind": "ring"}}
+    shared = {**DIGITS, "rounds": 2, "model": {"kind": "linear"}, "topology": {"kind": "ring"}}
     options = dict(seeds=1, tune={"local.momentum": [0, 0.5]}, vary={"topology.kind": ["ring", "star"]})
     arms = {
         "dfedsam": {"algorithm.name": "dfedsam", "tune": {"algorithm.rho": [0.01, 0.1]}},

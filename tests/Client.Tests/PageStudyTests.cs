@@ -33,7 +33,7 @@ public sealed class PageStudyTests : IDisposable
         var cells = await ReadAsync(browser, ".sweep td");
         Assert.NotEmpty(cells);
         Assert.All(cells, cell => Assert.Contains(cell, File.ReadAllText(_folder["runs/study/table.txt"])));
-        Assert.Equal(["16 runs", "16 runs"], await ReadAsync(browser, "#tuning small"));
+        Assert.Equal(["17 runs", "17 runs"], await ReadAsync(browser, "#tuning small"));
         Assert.Equal(Enumerable.Repeat("dfedavg", 4), await ReadAsync(browser, "#runs .k1 + b"));
         Assert.InRange((double)(await browser.EvaluateAsync("document.getElementById('sweep-figure').offsetTop"))!, 0, 200);
         Assert.Empty(await browser.FaultsAsync());

@@ -50,7 +50,7 @@ internal sealed class ArmFaults(SearchedKey[] search, int arms, int settings)
         var isOfAlgorithm = fault.Override is not null && fault.Override == arm.AlgorithmOverride;
         if (isOfSetting || isOfAlgorithm)
             fault = fault.MoveTo($"--vary {fault.Override}");
-        var placeNamesArm = arm.SharesFile ? isOfAlgorithm : !isOfSetting;
+        var placeNamesArm = arm.SharesFile && !arm.IsOnlyEntry ? isOfAlgorithm : !isOfSetting;
         string[] labels = [.. same.Select(one => one.Arm.Label).Distinct()];
         if (!placeNamesArm && labels.Length < arms)
             fault = fault.AddContext($"in {string.Join(", ", labels)}");

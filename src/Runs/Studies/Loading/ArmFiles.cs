@@ -26,6 +26,7 @@ internal sealed class ArmFiles(StudyRequest request, Catalogue catalogue, Record
         return Array.ConvertAll(entries, entry => new ArmSource(path, entry, [FileArms.CreateOverride(entry), .. sets])
         {
             Entry = FileArms.ReadEntry(root, entry),
+            IsOnlyEntry = entries.Length == 1,
         });
     }
 

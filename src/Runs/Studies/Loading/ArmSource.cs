@@ -19,8 +19,11 @@ internal sealed record ArmSource(string Path, string Name, string[] Sets)
     /// <summary>For the assignment of a varied kind, the overrides that remove the options which only other kinds have.</summary>
     public ILookup<string, string>? Removals { get; init; }
 
-    /// <summary>Whether other arms have the same file.</summary>
+    /// <summary>Whether it is an entry or a varied algorithm, so that its file may have keys for other arms.</summary>
     public bool SharesFile => IsEntry || AlgorithmOverride is not null;
+
+    /// <summary>Whether it is the only entry of its file, like a dict arm of Python. The place of an error then names it.</summary>
+    public bool IsOnlyEntry { get; init; }
 
     public SearchedKey[] Tuned { get; init; } = [];
 

@@ -56,6 +56,6 @@ internal static class VariedAlgorithms
         var experimentName = $"name=\"{ExperimentFile.MakeName(name.TrimEnd(')'))}\"";
         var selects = file.Sets.ToLookup(FileArms.IsSelection);
         string[] own = [.. selects[true], experimentName, .. selects[false], assignment];
-        return file with { Name = name, Sets = own, AlgorithmOverride = assignment, Entry = null };
+        return file with { Name = name, Sets = own, AlgorithmOverride = assignment, Entry = null, IsOnlyEntry = false };
     }
 }
