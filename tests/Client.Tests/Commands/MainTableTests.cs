@@ -47,6 +47,9 @@ public sealed class MainTableTests : IDisposable
         var bold = File.ReadLines(_folder["study/table.tex"]).Where(line => line.Contains(@"\textbf")).Select(line => line.Split(' ')[0]);
         Assert.Equal([rows.MaxBy(row => row.Result)!.Arm], bold);
 
+        await SucceedAsync("run", _folder["paper.yaml"], "--seeds", "2", "--vary", Graphs, "--out", _folder["command"]);
+        Assert.Equal(File.ReadAllText(_folder["study/table.csv"]), File.ReadAllText(_folder["command/table.csv"]));
+
         var atEqualBytes = ParseLines(await SucceedAsync("compare", _folder["study"], "--at", "bytes", "--json"));
         Assert.All(atEqualBytes, row => Assert.InRange((double)row["result"]!, 0.05, 1));
         Assert.Equal(results["local"].First(), (double)atEqualBytes.First(row => (string?)row["arm"] == "local")["result"]!);
