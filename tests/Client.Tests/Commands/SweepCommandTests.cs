@@ -66,7 +66,7 @@ public sealed class SweepCommandTests : IDisposable
     [InlineData("--vary seed=1,2", "use --seeds")]
     [InlineData("--vary name=a,b", "does not affect the result")]
     [InlineData("--vary parallelism=1,2", "does not affect the result")]
-    [InlineData("--measure consensus_distance", "fedavg.yaml (and 1 more) does not record consensus_distance; use one of test_accuracy, test_loss, train_loss.")]
+    [InlineData("--measure consensus_distance", "fedavg.yaml (and 1 more) does not record consensus_distance; use one of train_loss, test_loss, test_accuracy.")]
     [InlineData("--measure f1_macro", "request the metric in the evaluation section")]
     [InlineData("--measure bytes_up:min", "'bytes_up' is not a built-in evaluation column")]
     [InlineData("--measure test_dice", "as in test_dice:max")]
