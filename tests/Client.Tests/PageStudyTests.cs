@@ -85,6 +85,8 @@ public sealed class PageStudyTests : IDisposable
     {
         const string ShowsRows = "[...document.querySelectorAll('#runs tr')].map(row => row.textContent).join()";
         await RunStudyAsync("--set", "seed=30");
+        Directory.Move(_folder["runs/study"], _folder["runs/other"]);
+        await RunStudyAsync("--set", "seed=40");
         await RunStudyAsync();
         var table = File.ReadAllLines(_folder["runs/study/table.csv"]).Select(line => line.Split(',')).ToArray();
         var runs = File.ReadAllLines(_folder["runs/study/runs.csv"]).Select(line => line.Split(',')).ToArray();
