@@ -68,7 +68,7 @@ def _of_task(task: Task, model: Dict[str, Any], state: Dict[str, torch.Tensor]) 
 def _is_fitted_by_data(manifest: Mapping[str, Any]) -> bool:
     if any(finding["topic"] == "fitted_by_data" for finding in manifest.get("findings") or []):
         return True
-    # Before 0.6.0, only these words of the finding tell.
+    # A server records a worker's notes without their topics, as did every run before 0.6.0.
     return any("which the task's `data` sets" in text for text in manifest.get("observations") or [])
 
 

@@ -89,11 +89,17 @@ public sealed class FindingRoutesTests : TableWorkspace, IClassFixture<ServedFol
     {
         var run = (await Succeed("run", _file, "--quiet")).Trim();
         var path = Path.Combine(run, "manifest.json");
-        Manifest.Read(path).WithFindings([new("warning", "plug_in", "A worker saw this."), new("advice", "overfits", "Outdated.")]).Write(path);
+        Manifest.Read(path).WithFindings(
+        [
+            new("warning", "plug_in", "A worker saw this."),
+            new("warning", "fitted_by_data", "The data set a buffer."),
+            new("advice", "overfits", "Outdated."),
+        ]).Write(path);
 
         await Succeed("resume", run, "--rounds", "6");
 
         AssertShownOnce(string.Join(' ', new Run(run).Observations), Leak, Units, "A worker saw this.");
+        Assert.Contains("The data set a buffer.", new Run(run).Observations);
         Assert.DoesNotContain("Outdated.", new Run(run).Observations);
     }
 
