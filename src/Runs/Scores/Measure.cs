@@ -11,6 +11,12 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     private const string Option = "--measure";
     private const string Max = ":max", Min = ":min";
 
+    private static RoundColumn[] Requestable => field ??=
+    [
+        RequestedMetrics.Balanced, .. RequestedMetrics.OfTestSet, .. RequestedMetrics.OfLandscape, .. NodeColumns.All,
+        .. MetricColumns.Fairness,
+    ];
+
     /// <summary>Which model and which samples it scores.</summary>
     public RoundColumn Declaration { get => field ??= ColumnNames.Infer(Column); private init; }
 
@@ -155,14 +161,10 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     /// <summary>Returns the measures of <c>evaluation.metrics</c> and of fairness among some columns, balanced accuracy first.</summary>
     public static IEnumerable<Measure> SelectRequested(IReadOnlyCollection<string> columns)
     {
-        RoundColumn[] known =
-        [
-            RequestedMetrics.Balanced, .. RequestedMetrics.OfTestSet, .. RequestedMetrics.OfLandscape, .. NodeColumns.All,
-            .. MetricColumns.Fairness,
-        ];
         var ofPlugIn = columns.Where(column => column != SiteColumns.CountColumn && MetricColumns.IsEvaluation(column))
             .Where(column => MetricColumns.Find(column) is { Samples: ScoredSamples.Unknown } own && !columns.Contains(own.GlobalName));
-        return [.. known.Select(column => column.Name).Intersect(columns).Concat(ofPlugIn.Order(StringComparer.Ordinal)).Select(Find)];
+        var builtIn = Requestable.Select(column => column.Name).Intersect(columns);
+        return [.. builtIn.Concat(ofPlugIn.Order(StringComparer.Ordinal)).Select(Find)];
     }
 
     /// <summary>Returns the measure with a title which says that no node holds the scored model.</summary>

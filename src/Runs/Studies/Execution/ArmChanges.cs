@@ -14,8 +14,7 @@ internal static class ArmChanges
         var reported = listed.OfType<StoredRun>().FirstOrDefault();
         var runs = reported is null ? ListStartedRuns(arm, folder) : [reported];
         var formerRounds = before.Rounds is { } stored ? [stored] : runs.Select(run => run.PlannedRounds).Distinct();
-        var columns = runs.Concat(ListStartedRuns(arm, folder)).Select(RequestedColumns.From).Append(RequestedColumns.None).Distinct();
-        PlannedArm[] forms = [arm, .. columns.Select(former => arm.Select(former.ApplyTo))];
+        var forms = ListFormerColumns(arm, runs, folder).Distinct().Select(former => arm.Select(former.ApplyTo)).Prepend(arm);
         if (formerRounds.Any(rounds => forms.Any(form => ContainsGrid(SetRounds(form, rounds), before))))
         {
             var isShorter = arm.Experiment.Rounds < reported?.PlannedRounds;
@@ -36,6 +35,16 @@ internal static class ArmChanges
             return null;
         var rest = changes.Length > MaxShownKeys ? $" and {changes.Length - MaxShownKeys} more differences" : "";
         return string.Join(", ", changes.Take(MaxShownKeys).Select(change => $"{change.Key}: {change.Before} (now {change.Now})")) + rest;
+    }
+
+    // The started runs come last, because listing them reads every manifest of the study.
+    private static IEnumerable<RequestedColumns> ListFormerColumns(PlannedArm arm, IReadOnlyList<StoredRun> runs, string folder)
+    {
+        foreach (var run in runs)
+            yield return RequestedColumns.From(run);
+        yield return RequestedColumns.None;
+        foreach (var run in ListStartedRuns(arm, folder))
+            yield return RequestedColumns.From(run);
     }
 
     private static bool ContainsGrid(PlannedArm arm, StudyArm before)

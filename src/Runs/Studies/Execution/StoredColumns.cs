@@ -5,7 +5,10 @@ namespace Starling.Runs.Studies.Execution;
 /// <param name="former">The study in it.</param>
 internal sealed class StoredColumns(string folder, StudyFile former)
 {
-    private IReadOnlyList<StoredRun> Trials => field ??= new KnownRuns(Path.Combine(folder, Study.TrialFolder)).All;
+    // Every setting of an arm asks for the tuning runs of the same name, which are therefore parsed only once.
+    private ILookup<string, RequestedColumns> TrialColumnsByName => field ??= new KnownRuns(Path.Combine(folder, Study.TrialFolder)).All
+        .OrderBy(trial => trial.Folder.Path, StringComparer.Ordinal)
+        .ToLookup(trial => trial.Manifest.Name, RequestedColumns.From);
 
     /// <summary>Returns an arm with the columns of its stored runs, and those that it adds.</summary>
     /// <param name="measure">The selected measure, or null. Tuning runs are sure to have it only if it has not changed.</param>
@@ -40,8 +43,7 @@ internal sealed class StoredColumns(string folder, StudyFile former)
 
     private RequestedColumns? FindTrialColumns(PlannedArm arm)
     {
-        var own = Trials.Where(trial => trial.Manifest.Name == arm.Experiment.Name).OrderBy(run => run.Folder.Path, StringComparer.Ordinal);
-        RequestedColumns[] stored = [.. own.Select(RequestedColumns.From)];
+        var stored = TrialColumnsByName[arm.Experiment.Name];
         var wanted = RequestedColumns.From(arm.Experiment);
         return stored.Contains(wanted) ? wanted : stored.LastOrDefault();
     }
