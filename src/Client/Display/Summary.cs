@@ -71,8 +71,12 @@ internal static class Summary
            select CreateCell(loss, standing.FindLast(loss)),
     ];
 
-    private static (string Title, string Value) CreateCell(Measure metric, double? value) =>
-        (metric == Measure.TrainLoss ? "train loss" : metric.Title, value is { } known ? metric.FormatValue(known) : NumberFormat.Missing);
+    private static (string Title, string Value) CreateCell(Measure metric, double? value)
+    {
+        var title = metric == Measure.TrainLoss ? "train loss" : metric.Title;
+        var text = value is { } known ? metric.FormatValue(known) : NumberFormat.Missing;
+        return (title, text);
+    }
 
     private static void WriteMetrics(Terminal terminal, IEnumerable<(Measure Measure, double Value)> metrics)
     {

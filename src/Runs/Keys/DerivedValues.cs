@@ -1,3 +1,4 @@
+using Starling.Algorithms.Distributed;
 using Starling.Algorithms.Federated;
 using Starling.Experiments.Setup.Data;
 
@@ -24,7 +25,7 @@ internal static class DerivedValues
             yield return DerivedDefaults.ServerRate;
         if (keys.ContainsKey(Factor) && algorithm == FedSpeed.Entry)
             yield return DerivedDefaults.Lambda;
-        if (algorithm?.Name == "econtrol")
+        if (algorithm == EControl.Entry)
             yield return Eta;
         if (keys.GetValueOrDefault(DerivedDefaults.Unbiased) == "true")
             yield return DerivedDefaults.Unbiased;

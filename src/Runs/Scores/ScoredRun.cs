@@ -212,7 +212,10 @@ internal sealed class ScoredRun
     {
         var curve = SiteCoverage.SelectComplete(this, metric, ListCommonEvaluations(metric, others));
         var index = Array.FindIndex(curve, point => target is { } value && metric.Reaches(point.Value, value));
-        return index < 0 ? null : new(this, curve[index].Round, index == 0 ? 0 : curve[index - 1].Round);
+        if (index < 0)
+            return null;
+        var previousRound = index == 0 ? 0 : curve[index - 1].Round;
+        return new(this, curve[index].Round, previousRound);
     }
 
     /// <summary>Whether <c>evaluation.metrics</c> lists a metric. It may still have no value.</summary>

@@ -30,8 +30,12 @@ internal sealed class StudyPlanner(Catalogue catalogue, IStudyObserver observer)
         using (observer.BeginCheck())
         {
             var arms = await Task.Run(() => loader.Load(cancellation), cancellation);
-            if (former is not null && new StoredColumns(folder, former) is var columns)
+            if (former is not null)
+            {
+                var columns = new StoredColumns(folder, former);
                 arms = Array.ConvertAll(arms, arm => columns.Merge(arm, request.Measure));
+            }
+
             var remote = Connect is null ? null : await Connect(arms, cancellation);
             study = await Task.Run(() => Plan(request, folder, arms, loader.DescribeInvocation(), remote), cancellation);
             (forecast, checkNotes) = await Task.Run(() => study.CheckStoredRuns(TimeProvider.System, cancellation), cancellation);
