@@ -71,6 +71,20 @@ public sealed class ArmRuleTests : IDisposable
         Assert.Equal([0.1, 0.5, 0.2, 0.5], arms.Select(arm => arm.Experiment.Algorithm.Options.Number("rho")));
     }
 
+    [Theory]
+    [InlineData("tune={ local.learning_rate: [0.1, 0.3] }")]
+    [InlineData("tune.rounds=[1, 2]")]
+    [InlineData("tune=null")]
+    public void AGridInAnOverride_IsRejected(string assignment)
+    {
+        const string Rest = "algorithm: { name: fedavg }\ntune: { local.momentum: [0, 0.5] }\n";
+
+        var error = Assert.Throws<InputException>(() => Load(Problem + Local + Rest, [assignment]));
+
+        Assert.StartsWith($"--set {assignment}: ", error.Message, StringComparison.Ordinal);
+        Assert.Contains("--tune KEY=A,B", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void AServerBasedArm_IsRejectedOnlyWithATopologyOfItsOwn()
     {

@@ -6,9 +6,16 @@ namespace Starling.Runs.Studies.Loading;
 internal sealed class ArmFiles(StudyRequest request, Catalogue catalogue, RecordedSettings recorded)
 {
     /// <param name="search">The keys of <c>--tune</c>.</param>
-    /// <exception cref="InputException">The key <c>arms</c> of a file is invalid, or two arms have the same name.</exception>
+    /// <exception cref="InputException">A file's <c>arms</c> is invalid, two arms have one name, or an override sets a grid.</exception>
     public ArmSource[] ListArms(SearchedKey[] search)
     {
+        // Grids are read from the files without the overrides, so this one would have no effect.
+        if (request.Sets.FirstOrDefault(set => Configuration.IsIn(set.Split('=')[0].Trim(), SearchedKey.Section)) is { } grid)
+        {
+            throw new InputException(
+                $"--set {grid}: an override cannot change a study's tuning grid; use --tune KEY=A,B, or edit the file's tune section.");
+        }
+
         ArmSource[] arms = [.. request.Paths.SelectMany(ListArms).Select(arm => AddTunedKeys(arm, search))];
         if (arms.GroupBy(arm => arm.Name).FirstOrDefault(same => same.Count() > 1 && same.Any(arm => arm.IsEntry)) is { } twice)
             throw new InputException($"{twice.Last().Path}: two arms would be named {twice.Key}; rename one.");
